@@ -22,7 +22,7 @@ public class AdminApplication {
         Map<String, String> env;
         Map<String, Object> properties;
         try {
-            // The node already logs ignored settings, so the admin does not.
+            // Broker nodes already log the RabbitMQ settings that are ignored, so they are not logged here.
             env = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
                     .environment();
             properties = AdminProperties.of(env);

@@ -26,7 +26,7 @@ final class AdminProperties {
 
     private AdminProperties() {}
 
-    /** Copies the variables under their own names too, because {@code application.yaml} refers to them. */
+    /** Builds the properties. They include the variables themselves, which {@code application.yaml} refers to. */
     static Map<String, Object> of(Map<String, String> env) {
         Map<String, Object> props = new HashMap<>();
         env.forEach((name, value) -> {
@@ -79,7 +79,10 @@ final class AdminProperties {
         return props;
     }
 
-    /** An admin that shares a node's settings tries that node first, and serves health checks only for it. */
+    /**
+     * Takes the node addresses from the member list. The local node, if there is one, is tried first and is the default
+     * target of health checks.
+     */
     private static void useMembers(List<MemberAddress> members, String localNode, Map<String, Object> props) {
         Predicate<MemberAddress> isLocal = address -> address.name().value().equals(localNode);
         props.put(

@@ -36,14 +36,14 @@ public final class Training {
 
     private Training() {}
 
-    /** @param args an empty directory, which the caller deletes */
+    /** Runs the training. The only argument is an empty temporary directory, which the caller deletes. */
     public static void main(String[] args) throws IOException {
         int port = freePort();
         try (ConfigurableApplicationContext admin = SpringApplication.run(
                 AdminApplication.class,
                 "--server.address=" + LOOPBACK,
                 "--server.port=" + port,
-                // The admin acts as its own node. The responses are invalid, but all client classes get loaded.
+                // Connect to this process in place of a broker. The requests fail, but load all client classes.
                 "--leveret.nodes=" + LOOPBACK + ":" + port,
                 "--leveret.secret=training",
                 "--leveret.secret-file=",

@@ -1,4 +1,4 @@
-/** The admin: the HTTP API, the management UI and the history of changes. */
+/** The admin process, which serves the HTTP API and the management UI, and records the change history. */
 @NullMarked
 package io.leveret.admin;
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the node and the CLI bundled in this jar. They are unpacked once and deleted on JVM exit. Thread-safe. */
+/** Runs the node and CLI jars bundled in this jar, which are unpacked once and deleted on JVM exit. Thread-safe. */
 final class BundledPrograms {
     private static final String JVM_OPTIONS =
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"

@@ -7,12 +7,12 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free ports on the loopback interface. Thread-safe. */
 final class FreePorts {
-    /** Below the ephemeral port range, so that an outgoing connection cannot take a killed node's port. */
+    /** Start of the range. It is below the ephemeral ports, so no outgoing connection takes a killed node's port. */
     private static final int FIRST_PORT = 26_000;
 
     private static final int PORT_COUNT = 6_000;
 
-    /** Starts at a random offset to avoid other JVMs, then cycles through the range before reusing a port. */
+    /** Offset of the last port tried. Starts at random to avoid other JVMs, and wraps around to delay reuse. */
     private static int lastOffset = ThreadLocalRandom.current().nextInt(PORT_COUNT);
 
     private FreePorts() {}

@@ -35,7 +35,7 @@ public final class LeveretCluster
     private final List<List<String>> policies = new ArrayList<>();
     private @Nullable RunningCluster running;
 
-    /** Id of the test class or method whose end stops the cluster. Nested classes trigger callbacks too. */
+    /** JUnit id of the test class or method that owns the cluster. Nested classes and tests must not stop it. */
     private @Nullable String ownerId;
 
     private interface ClusterAction<T> {
@@ -145,7 +145,7 @@ public final class LeveretCluster
         }
     }
 
-    /** Runs an action, starting the cluster if needed: Spring may need the addresses before JUnit's first callback. */
+    /** Runs an action, starting the cluster lazily because Spring may need the addresses before JUnit's callbacks. */
     private synchronized <T> T run(ClusterAction<T> action) {
         try {
             if (running == null) {

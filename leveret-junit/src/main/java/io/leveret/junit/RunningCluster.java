@@ -30,7 +30,7 @@ final class RunningCluster {
                 .toList();
         settings.put("LEVERET_BIND", Node.HOST);
         settings.put("LEVERET_METRICS_PORT", "none");
-        // The default would block publishers on a build machine with a small disk.
+        // Lower the limit, because the default would raise a disk alarm on a build machine with little space.
         settings.put("LEVERET_DISK_FREE_LIMIT", "50MB");
         settings.putAll(extraSettings);
         settings.put("LEVERET_SECRET", UUID.randomUUID().toString());

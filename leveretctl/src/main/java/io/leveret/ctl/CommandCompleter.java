@@ -40,7 +40,7 @@ public final class CommandCompleter {
     /** The long name of the option whose value comes next. */
     private @Nullable String pendingOption;
 
-    /** @param typedWords the words up to the cursor; the last one is to be completed, and may be empty */
+    /** Parses the words up to the cursor. The last word is the one to complete, and may be empty. */
     CommandCompleter(List<String> typedWords, Function<CommandLineParser.ParsedArgs, Invocation> callFactory) {
         this.callFactory = callFactory;
         this.prefix = typedWords.isEmpty() ? "" : typedWords.get(typedWords.size() - 1);
@@ -132,7 +132,7 @@ public final class CommandCompleter {
                     .map(element -> element.path(field).asString(""))
                     .toList();
         } catch (CtlException | UsageException | NodeUnreachableException e) {
-            return List.of(); // the command itself will report the error
+            return List.of(); // no suggestions; running the command will report the error
         }
     }
 }

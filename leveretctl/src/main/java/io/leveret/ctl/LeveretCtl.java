@@ -118,12 +118,12 @@ public final class LeveretCtl {
         err.println(ControlCharacters.escapeOutput(text, namesToEscape.all()));
     }
 
-    /** In a UTF-8 locale, a replacement character may be intentional, as part of a name that a client declared. */
+    /** Whether the locale is UTF-8, in which U+FFFD in an argument may be intended rather than a decoding error. */
     private static boolean isUtf8Locale() {
         return "UTF-8".equalsIgnoreCase(System.getProperty("native.encoding"));
     }
 
-    /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
+    /** Warns about options that have no effect, except in quiet mode, where scripts may also parse stderr. */
     private void warnIgnoredOptions(Verb verb, Invocation call) {
         for (Option option : CommandLineParser.acceptedOptions(verb)) {
             if (!option.hasEffect() && call.has(option.name()) && call.isVerbose()) {

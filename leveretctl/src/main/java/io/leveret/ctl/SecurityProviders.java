@@ -12,7 +12,7 @@ final class SecurityProviders {
 
     private SecurityProviders() {}
 
-    /** Moves the HMAC provider to second place, after the SHA-256 one. Has no effect once providers are in use. */
+    /** Moves SunJCE (HMAC) to second place, after SUN (SHA-256). Must be called before any provider is used. */
     static void preferHmac() {
         for (int position = 3; Security.getProperty(PROPERTY_PREFIX + position) != null; position++) {
             if (HMAC_PROVIDER.equals(Security.getProperty(PROPERTY_PREFIX + position))) {

@@ -53,7 +53,7 @@ public final class Training {
                     "LEVERET_CONTROL",
                     "127.0.0.1:" + node.getAddress().getPort());
             LeveretCtl program = new LeveretCtl(settings, nullStream, nullStream);
-            // Load the mapper, which is needed by commands that use records.
+            // Load Jackson's JsonMapper too, which only the commands that deserialize records need.
             ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(STUB_RESPONSE), List.class);
             COMMANDS.forEach(command -> program.run(command.split(" ")));
         } finally {

@@ -37,7 +37,7 @@ public final class NodeApplication {
     private static final int EXIT_FAILED = 1;
     private static final String DNS_CACHE_TTL_SECONDS = "5";
 
-    /** System property that the image sets when it runs the node and the admin in one container. */
+    /** System property that the Docker image sets when it runs the node and the admin server in one container. */
     private static final String HAS_ADMIN_PROPERTY = "leveret.has.admin";
 
     private static final int ADMIN_TIMEOUT_SECONDS = 180;
@@ -85,7 +85,7 @@ public final class NodeApplication {
         LOG.info("Server startup complete");
     }
 
-    /** Waits for the admin, so that as in RabbitMQ the HTTP API is available once startup is logged as complete. */
+    /** Waits for the admin server, so that the HTTP API is up when startup is logged as complete, as in RabbitMQ. */
     private static void awaitAdmin(Map<String, String> env) {
         try {
             if (!new AdminPort(env).awaitOpen(ADMIN_TIMEOUT_SECONDS)) {

@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an in-process cluster on free loopback ports, and exercises it with a client workload. {@code bin/prepare-node}
- * caches the loaded classes and the JIT profiles, and a node can use the same workload to warm up.
+ * Runs an in-process cluster with a client workload on free loopback ports. {@code bin/prepare-node} uses it to cache
+ * loaded classes and JIT profiles, and a starting node can use it to warm up the JIT.
  */
 public final class Training {
     private static final Logger LOG = LoggerFactory.getLogger(Training.class);
 
-    /** Set for an AOT cache, which needs each step repeated until it is JIT-compiled. CDS needs only one pass. */
+    /** Property that repeats the workload to collect JIT profiles for an AOT cache. A CDS archive needs one pass. */
     private static final String PROFILES_PROPERTY = "leveret.training.profiles";
 
     private static final int PROFILED_MESSAGES = 40_000;
@@ -50,7 +50,7 @@ public final class Training {
 
     private Training() {}
 
-    /** Runs the training. The only argument is an empty directory, which the caller deletes. */
+    /** Runs the training workload. The only argument is an empty working directory, which the caller deletes. */
     @SuppressWarnings("IllegalCatch") // must always halt, or the nodes' threads would keep the process alive
     public static void main(String[] args) {
         int status = 0;
@@ -65,7 +65,7 @@ public final class Training {
     }
 
     /** Warms up the JIT before clients connect. Failures are only logged, unless fatal, such as a failed fsync. */
-    @SuppressWarnings("IllegalCatch") // the warm-up is optional
+    @SuppressWarnings("IllegalCatch") // a failed warm-up must not prevent startup
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);
         try {

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The client workload of a training run, given the AMQP port of each node. The JIT compiles only branches that were
- * executed, so the clients switch nodes often. Not thread-safe.
+ * The client workload for warming up the JIT, given the AMQP port of each node. The JIT compiles only branches that
+ * were executed, so the clients switch nodes often. Not thread-safe.
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
-    /** Number of ways to connect a publisher and a consumer, each to the leader or to a mirror. */
+    /** Number of combinations of connecting a publisher and a consumer to either the leader's or a mirror's node. */
     private static final int PLACEMENTS = 4;
 
     private static final int BATCHES_PER_ROUND = 10;
@@ -30,7 +30,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
     /** Queue name prefix that the mirroring policy matches. */
     private static final String QUEUE = "training";
 
-    /** Publishes and consumes in batches. The first node leads the queue. */
+    /** Publishes and consumes messages in batches. The queue's leader is on the first node. */
     void runBatched(int messages) throws IOException, TimeoutException, InterruptedException {
         for (int round = 0; round < Math.max(PLACEMENTS, messages / (BATCHES_PER_ROUND * BATCH_SIZE)); round++) {
             try (Connection publisherConn = connect(round % 2);
@@ -101,7 +101,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         return queue;
     }
 
-    /** Publishes and waits for the confirm. A nack is ignored, since it is equally useful for training. */
+    /** Publishes and waits for the confirm. A nack is ignored, because it warms up the JIT just as well. */
     private static void publish(Channel channel, String queue)
             throws IOException, TimeoutException, InterruptedException {
         channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[BODY_BYTES]);

@@ -45,7 +45,7 @@ public final class ByteSize {
         }
     }
 
-    /** Like {@link #parse}, but single-letter units are binary, as in {@code -Xmx2G}. Used for Leveret's variables. */
+    /** Parses a size in a Leveret environment variable, where single-letter units are binary as in {@code -Xmx2G}. */
     public static OptionalLong parseVariable(String text) {
         return parse(text.replaceFirst("(?i)[kmgt]$", "$0i"));
     }

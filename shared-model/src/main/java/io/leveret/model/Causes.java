@@ -92,7 +92,7 @@ public final class Causes {
                     return "cannot resolve the host name";
                 }
             }
-            // The JDK's HTTP client drops the error of the operating system.
+            // The JDK's HTTP client discards the underlying OS error, so the exact cause is unknown.
             return "connection refused or host unreachable";
         } else if (isTimeout(cause)) {
             return "timed out";

@@ -1,8 +1,8 @@
 package io.leveret.model;
 
-/** The name of an exchange (empty: the default exchange) within its vhost. */
+/** The name of an exchange within its vhost. The empty name denotes the default exchange. */
 public record ExchangeName(VhostName vhost, String value) implements Comparable<ExchangeName> {
-    /** @throws IllegalArgumentException when the name is over 255 bytes */
+    /** Validates the name, and throws {@link IllegalArgumentException} if it is longer than 255 bytes. */
     public ExchangeName {
         Names.check("exchange name", value, true);
     }

@@ -1,6 +1,6 @@
 package io.leveret.model;
 
-/** Computes majorities, of a cluster's voters or of a quorum queue's replicas. Deterministic. */
+/** Computes the size of a majority, for a cluster's voting members or a quorum queue's replicas. Deterministic. */
 public final class Majority {
     private Majority() {}
 

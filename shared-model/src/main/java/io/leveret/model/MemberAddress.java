@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A node's name and the address at which peers, the admin and the CLI reach it. An IPv6 host is in brackets. */
+/** A node's name, host and ports, as used by peers, the admin server and the CLI. An IPv6 host is in brackets. */
 public record MemberAddress(
         NodeName name, String host, int linkPort, int hazelcastPort, int raftPort, int controlPort) {
     /** The default port of the control API. */
@@ -54,7 +54,7 @@ public record MemberAddress(
         return host + ":" + controlPort;
     }
 
-    /** Returns the format that {@link #parse} accepts. */
+    /** Formats the address in the syntax that {@link #parse} accepts. */
     @Override
     public String toString() {
         return name + "=" + host + ":" + linkPort + ":" + hazelcastPort + ":" + raftPort + ":" + controlPort;

@@ -2,7 +2,7 @@ package io.leveret.model;
 
 /** The name of a broker node, such as {@code rabbit1@localhost}. */
 public record NodeName(String value) implements Comparable<NodeName> {
-    /** @throws IllegalArgumentException when the name is empty or over 255 bytes */
+    /** Validates the name, and throws {@link IllegalArgumentException} if it is empty or longer than 255 bytes. */
     public NodeName {
         Names.check("node name", value, false);
     }

@@ -6,14 +6,14 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The role of a cluster member. Both roles vote on the metadata. */
+/** The role of a cluster member. Members of both roles vote in the Raft group that holds the cluster metadata. */
 public enum NodeRole {
     /** Holds queues and serves clients. */
     BROKER,
-    /** Only votes, so that a cluster of two brokers can survive the loss of one. */
+    /** Takes part only in Raft voting, so that a cluster with two brokers can survive the loss of either. */
     WITNESS;
 
-    /** Returns the role for the stored witness flag. */
+    /** Converts the persisted boolean witness flag to a role. */
     public static NodeRole ofFlag(boolean isWitness) {
         return isWitness ? WITNESS : BROKER;
     }

@@ -2,7 +2,7 @@ package io.leveret.model;
 
 /** The name of a queue within its vhost. */
 public record QueueName(VhostName vhost, String value) implements Comparable<QueueName> {
-    /** @throws IllegalArgumentException when the name is over 255 bytes */
+    /** Validates the name, and throws {@link IllegalArgumentException} if it is longer than 255 bytes. */
     public QueueName {
         Names.check("queue name", value, true);
     }

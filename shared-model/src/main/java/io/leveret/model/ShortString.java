@@ -15,7 +15,7 @@ public final class ShortString {
                 || (text.length() <= BYTES_MAX && text.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX);
     }
 
-    /** Returns the text if it fits, and otherwise throws an {@link IllegalArgumentException} that names the label. */
+    /** Returns the text, or throws {@link IllegalArgumentException} mentioning {@code label} if it is too long. */
     public static String checked(String label, String text) {
         if (!fits(text)) {
             throw new IllegalArgumentException(label + " is longer than " + BYTES_MAX + " bytes");

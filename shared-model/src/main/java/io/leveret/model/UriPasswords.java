@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** Redacts passwords in URIs, such as those of shovels and upstreams. Deterministic. */
 public final class UriPasswords {
-    /** A password may contain anything but whitespace, so it extends to the last @ before any whitespace. */
+    /** Matches the password in a URI. It may contain any non-space character, so it extends to the last @. */
     private static final Pattern USER_INFO_PASSWORD = Pattern.compile("(://[^\\s:/@]*:)\\S*@");
 
     private static final Pattern QUERY_PASSWORD = Pattern.compile("([?&]password=)[^&\\s]*");

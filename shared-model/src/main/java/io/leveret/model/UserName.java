@@ -2,7 +2,7 @@ package io.leveret.model;
 
 /** The name of a user. */
 public record UserName(String value) implements Comparable<UserName> {
-    /** @throws IllegalArgumentException when the name is empty or over 255 bytes */
+    /** Validates the name, and throws {@link IllegalArgumentException} if it is empty or longer than 255 bytes. */
     public UserName {
         Names.check("user name", value, false);
     }

@@ -11,12 +11,12 @@ public final class Values {
         return "invalid " + kind + " \"" + value + "\" (expected " + expected + ")";
     }
 
-    /** @throws IllegalArgumentException when the text is not a TCP port */
+    /** Parses a TCP port number, and throws {@link IllegalArgumentException} if it is invalid. */
     public static int port(String text) {
         return number("port", text, 1, PORT_MAX);
     }
 
-    /** @throws IllegalArgumentException when the text is not an integer from {@code min} to {@code max} */
+    /** Parses an integer from {@code min} to {@code max}, and throws {@link IllegalArgumentException} otherwise. */
     public static int number(String kind, String text, int min, int max) {
         String digits = text.strip();
         if (!digits.matches("[+-]?[0-9]{1,18}") || Long.parseLong(digits) < min || Long.parseLong(digits) > max) {

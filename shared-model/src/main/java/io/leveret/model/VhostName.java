@@ -2,7 +2,7 @@ package io.leveret.model;
 
 /** The name of a vhost. */
 public record VhostName(String value) implements Comparable<VhostName> {
-    /** @throws IllegalArgumentException when the name is empty or over 255 bytes */
+    /** Validates the name, and throws {@link IllegalArgumentException} if it is empty or longer than 255 bytes. */
     public VhostName {
         Names.check("vhost name", value, false);
     }

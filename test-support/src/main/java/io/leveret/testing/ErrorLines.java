@@ -24,7 +24,7 @@ public final class ErrorLines
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, InvocationInterceptor {
     private static final int MAX_REPORTED_LINES = 10;
     private static final ThreadLocal<Set<Log>> LOGS = ThreadLocal.withInitial(LinkedHashSet::new);
-    /** The expected patterns of each open scope: the class, its running test, and a dynamic test within that. */
+    /** The expected ERROR patterns for each nested scope: the test class, the running test, and a dynamic test. */
     private static final ThreadLocal<Deque<List<Pattern>>> EXPECTED = ThreadLocal.withInitial(ArrayDeque::new);
 
     public interface Log {

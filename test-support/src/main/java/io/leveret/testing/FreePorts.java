@@ -14,11 +14,11 @@ import java.util.List;
 public final class FreePorts implements AutoCloseable {
     static final int PORTS_PER_RANGE = 250;
     private static final int FIRST_PORT = 8_250;
-    /** Below the default inter-node ports, and those of the JUnit extension. */
+    /** Upper end of the port range. Stays below the default inter-node ports and those of the JUnit extension. */
     private static final int PORT_LIMIT = 25_000;
     /** Skipped, because this range contains the default ports of the management UI and the metrics. */
     private static final int RESERVED_RANGE_START = 15_500;
-    /** Ports are reused after this many ranges. A full system test run needs fewer, even with killed nodes. */
+    /** A process claims at most this many port ranges, and then reuses ports. A full system test run needs fewer. */
     private static final int MAX_RANGES = 10;
 
     private static final FreePorts INSTANCE = new FreePorts();

@@ -48,7 +48,7 @@ public final class RunRecord implements TestExecutionListener {
         }
     }
 
-    /** Builds the command that reruns a class, narrowed by any -D options at the end of the title. */
+    /** Builds the Maven command that reruns a test class, including any -D options from the test's display name. */
     public static String rerunCommand(Class<?> testClass, String title) {
         String name = testClass.getSimpleName();
         String selection = name.endsWith("IT")

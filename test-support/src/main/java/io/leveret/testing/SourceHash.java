@@ -3,7 +3,7 @@ package io.leveret.testing;
 import java.io.IOException;
 import java.util.zip.CRC32;
 
-/** A hash of the sources in git's index. It selects the test slice and varying seeds reproducibly. Thread-safe. */
+/** A hash of the sources in git's index, used to pick a reproducible test subset and random seeds. Thread-safe. */
 public final class SourceHash {
     /** The system property that overrides the hash. */
     static final String PROPERTY = "source.hash";

@@ -15,7 +15,7 @@ import java.util.Map;
 /** A raw STOMP client for tests. Headers are given as {@code name:value}, and are never escaped. Not thread-safe. */
 public final class StompClient implements AutoCloseable {
 
-    /** The command of the frame that {@link #next} returns once the server has closed the connection. */
+    /** A placeholder command, which {@link #next} returns once the server has closed the connection. */
     public static final String CLOSED = "(closed)";
 
     private static final int TIMEOUT_MILLIS = 60_000;

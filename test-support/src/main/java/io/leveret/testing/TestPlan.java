@@ -37,7 +37,7 @@ public final class TestPlan {
         return new TestPlan(System.getProperties(), SourceHash::value);
     }
 
-    /** Prints the title of the selection, followed by one line per prerequisite of its tests. */
+    /** Prints a description of the selected tests, followed by their prerequisites, one per line. */
     public static void main(String[] args) {
         TestPlan plan = ofThisBuild();
         System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
@@ -100,7 +100,7 @@ public final class TestPlan {
                 findRow(testClass + "#" + method).or(() -> findRow(testClass)).orElse(UNLISTED));
     }
 
-    /** Whether this build runs a {@code @TestFactory}. If its faults are listed, one of them must be selected. */
+    /** Whether this build runs a {@code @TestFactory}. If it injects faults, at least one must be selected. */
     boolean includesFactory(String testClass, String method) {
         List<Row> faults = rows.stream()
                 .filter(row -> row.test.matches(testClass + "#[A-Z_]+"))
@@ -110,7 +110,7 @@ public final class TestPlan {
                 : faults.stream().anyMatch(selection.includes);
     }
 
-    /** Whether this build runs a fault test. Every fault must be listed, so that a new one cannot be overlooked. */
+    /** Whether this build runs the test for an injected fault. Throws if the plan omits it, so none is overlooked. */
     public boolean includesFault(Class<?> testClass, Enum<?> fault) {
         String test = testClass.getSimpleName() + "#" + fault.name();
         return selection.includes.test(

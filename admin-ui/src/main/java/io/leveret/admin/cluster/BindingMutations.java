@@ -2,7 +2,7 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.BindingDeclaration;
 
-/** Builds binding mutations for the HTTP API and for the exchange and queue pages. */
+/** Builds the requests that create and delete bindings, for the HTTP API and the management UI. */
 public final class BindingMutations {
     private static final String KIND = "binding";
 
@@ -23,7 +23,7 @@ public final class BindingMutations {
                 declaration);
     }
 
-    /** @param key the binding's properties key */
+    /** Deletes the binding that {@code key}, its {@code properties_key} in the HTTP API, identifies. */
     public static Mutation unbind(String vhost, String source, String kind, String destination, String key) {
         ControlPath path = path(vhost, source, kind, destination).plus(key);
         return Mutation.delete(KIND, vhost, name(source, destination), path);

@@ -33,7 +33,7 @@ public interface BrokerQueries {
         }
     }
 
-    /** Sends a query that has a body, such as the preview of a policy. */
+    /** Sends a read-only request that needs a body, such as a policy preview. */
     <T> T query(ControlPath path, Object body, Class<T> type);
 
     /**

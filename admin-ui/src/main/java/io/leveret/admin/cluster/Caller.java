@@ -1,6 +1,6 @@
 package io.leveret.admin.cluster;
 
-/** The user of the current thread's request. Name, identity and credential are empty before login. */
+/** The user who sent the current HTTP request. Name, identity and credential are empty before login. */
 public interface Caller {
     /** Returns the display name, which is not unique across backends. */
     String name();
@@ -8,7 +8,7 @@ public interface Caller {
     /** Returns a stable identifier that is unique to the user. */
     String identity();
 
-    /** Identifies the user to a node: an internal user's name, or the secret ticket of an external login. */
+    /** Returns the value that identifies the user to a node: the user name, or an external login's session ticket. */
     String credential();
 
     /** Returns the source of the request: "page" or "api". */

@@ -1,6 +1,6 @@
 package io.leveret.admin.cluster;
 
-/** A cache of cluster responses. Every change made through this admin clears all such caches. */
+/** A cache of responses from the cluster. It is cleared whenever this process sends a change to the cluster. */
 public interface ClusterCache {
     void clear();
 }

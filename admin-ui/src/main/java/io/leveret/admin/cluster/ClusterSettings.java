@@ -10,12 +10,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The control addresses ({@code host:port}) of the nodes, and the secret that signs requests to them.
+ * The control API addresses ({@code host:port}) of the nodes, and the secret that signs requests to them.
  *
  * @param secret empty if {@code secretFile} is used, and vice versa
  * @param requireTls whether to reject nodes that do not offer TLS
  * @param connectTimeout how long to wait for a connection before the next node is tried
- * @param commandTimeout for a change or login; longer than a node's own consensus and backend timeouts
+ * @param commandTimeout timeout for changes and logins; must exceed a node's own consensus and backend timeouts
  */
 @ConfigurationProperties("leveret")
 public record ClusterSettings(

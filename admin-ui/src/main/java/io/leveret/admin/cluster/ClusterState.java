@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Immutable snapshot of the nodes' states and the resulting health of the cluster. */
 public final class ClusterState {
     /**
-     * The outage of a node, as observed by this admin.
+     * The outage of a node, as observed by this admin process.
      *
      * @param leaderCount number of queues that the node led; null if this admin did not see it go down
      */
@@ -28,7 +28,7 @@ public final class ClusterState {
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
 
-    /** @param outages keyed by node name */
+    /** Creates a snapshot. {@code outages} is keyed by node name. */
     public ClusterState(List<NodeView> nodes, Map<String, Outage> outages) {
         this.nodes = List.copyOf(nodes);
         this.outages = Map.copyOf(outages);
@@ -41,7 +41,7 @@ public final class ClusterState {
                 .distinct()
                 .toList();
         this.shortNames = ShortNames.of(names(nodes, node -> true));
-        // After force_boot, absent nodes have no vote, so a Raft leader implies a majority whatever the count.
+        // After force_boot, absent nodes have no vote, so a serving Raft leader also counts as a majority.
         this.hasMajority = names(nodes, ClusterState::isServing).size() >= Majority.of(nodes.size())
                 || nodes.stream().anyMatch(node -> node.isRaftLeader() && isServing(node));
     }
@@ -55,7 +55,7 @@ public final class ClusterState {
         return shortNames.getOrDefault(node, node);
     }
 
-    /** Returns the nodes that do not respond. The metadata may still record them as live. */
+    /** Returns the nodes that do not respond. The cluster metadata may still list them as running. */
     public List<String> down() {
         return down;
     }
@@ -65,7 +65,7 @@ public final class ClusterState {
         return paused;
     }
 
-    /** The nodes with a memory or disk alarm. Each blocks the publishers of all nodes. */
+    /** Returns the nodes with a memory or disk alarm. An alarm on any node blocks publishers cluster-wide. */
     public List<String> alarmed() {
         return alarmed;
     }

@@ -27,7 +27,7 @@ public record ControlPath(List<String> segments, String query) {
         return new ControlPath(segments, query.isEmpty() ? pair : query + "&" + pair);
     }
 
-    /** Returns a copy that omits statistics, which the node would have to collect from all other nodes. */
+    /** Returns a copy that asks for no statistics, which would have to be collected from every node. */
     public ControlPath withoutStats() {
         return with("disable_stats", "true");
     }

@@ -60,7 +60,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final List<ControlPath> BACKEND_PROBES =
             List.of(ControlPath.of("auth-backends"), ControlPath.of("node", "auth-backends"));
 
-    /** An import gets one additional timeout period per this many bytes (about a hundred objects). */
+    /** The timeout of a definitions import is extended by one period per this many bytes (about 100 objects). */
     private static final int BYTES_PER_TIMEOUT = 16 << 10;
 
     private final List<String> nodes;
@@ -144,7 +144,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                         .asString("");
     }
 
-    /** Fetches an object, or returns empty if its JSON exceeds the limit. Parsing multiplies the memory use. */
+    /** Fetches an object, or returns empty if its JSON exceeds {@code maxBytes} and is too costly to parse. */
     public Optional<JsonNode> getIfSmall(ControlPath path, int maxBytes) {
         byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
@@ -168,7 +168,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
         byte[] body = requireSuccess(response).body();
         return Optional.of(parse(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
-                // An older node treats every credential as a password.
+                // Older nodes treat tokens and tickets as passwords, so accept only an external user for them.
                 .filter(user -> kind == LoginKind.PASSWORD || user.external() != null);
     }
 
@@ -228,7 +228,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 errors.add(node + ": " + parseError(response).reason());
                 return null;
             }
-            // A node may fail after it has applied the change.
+            // The outcome is unknown, because the node may have applied the change before it failed.
             if (response.status() == GATEWAY_TIMEOUT || (response.status() == SERVER_ERROR && call.isChange())) {
                 throw new UnknownOutcomeException(parseError(response).reason());
             }
@@ -253,8 +253,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /**
-     * Waits up to the command timeout for the backends, but only the query timeout for an unresponsive node, because
-     * every API request starts with a login.
+     * Sends a request that involves the authentication backends. A slow backend gets the full command timeout, but an
+     * unresponsive node only the shorter query timeout, because every API request starts with a login.
      */
     private ControlResponse awaitBackends(ControlRequest request) throws IOException {
         CompletableFuture<ControlResponse> pending = client.sendAsync(request, http);
@@ -296,9 +296,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
     }
 
-    /** The timeout of an import grows with its size, because the node responds only once all objects exist. */
+    /** Returns the request's timeout. It grows with the size of an import, which responds only when complete. */
     private Duration timeout(Call call) {
-        // A standby verification step waits for the replication link.
+        // Verifying a standby cluster waits for the replication link, so it needs the longer timeout.
         boolean isVerifying =
                 call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
         Duration baseTimeout = call.isChange() || isVerifying || call.waitsForBackends()

@@ -14,8 +14,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Polls the state of the nodes, even while no page is open, and records when each one went down. The metadata has no
- * such timestamp, and records nothing without a majority. Thread-safe. Bound: one entry per node.
+ * Polls the state of the nodes, even while no page is open, and records when each one went down. The cluster metadata
+ * lacks that time, and cannot be updated without a majority. Thread-safe. Holds one entry per node.
  */
 @Component
 @Lazy(false)
@@ -24,7 +24,7 @@ public class NodeMonitor {
     private static final long POLL_INTERVAL_MILLIS = 5_000;
     private static final ControlPath NODES = ControlPath.of("nodes");
 
-    /** After a longer gap between successful polls, the time at which a node went down is unknown. */
+    /** If successful polls are further apart than this, the start of an outage is treated as unknown. */
     private static final Duration MAX_POLL_GAP = Duration.ofMinutes(1);
 
     private final NodeClient client;
@@ -42,7 +42,7 @@ public class NodeMonitor {
         return updateState(client.list(NODES, NodeView.class));
     }
 
-    /** An isolated node reports all others as down. In that case, switch to a node in the majority. */
+    /** Polls the nodes. An isolated node reports all others as down, so this switches to a node in the majority. */
     @Scheduled(initialDelay = POLL_INTERVAL_MILLIS, fixedDelay = POLL_INTERVAL_MILLIS)
     void poll() {
         try {

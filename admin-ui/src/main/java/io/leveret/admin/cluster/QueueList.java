@@ -18,8 +18,8 @@ import org.springframework.stereotype.Component;
 /**
  * Fetches the queue list incrementally: see docs/operating/management-ui.md. Thread-safe.
  *
- * <p>The status bar needs the queue groups on every refresh, so they are cached for five times their fetch time, or
- * until this admin makes a change. A small cluster thus appears up to date, and a large one is not overloaded.
+ * <p>The status bar needs a summary of all queues on every refresh. It is cached for five times as long as it took to
+ * fetch, or until this process makes a change, so that it is current on small clusters and cheap on large ones.
  */
 @Component
 public class QueueList implements ClusterCache {
@@ -44,7 +44,7 @@ public class QueueList implements ClusterCache {
 
     private record CachedGroups(List<QueueGroup> groups, long expiresAtMillis) {}
 
-    /** Returns all queues in groups, possibly from the cache. Concurrent callers share one fetch. */
+    /** Returns all queues, grouped by replication state, possibly cached. Concurrent callers share one fetch. */
     public synchronized List<QueueGroup> groups() {
         long start = clock.millis();
         CachedGroups cached = cache;
@@ -58,7 +58,7 @@ public class QueueList implements ClusterCache {
         return groups;
     }
 
-    /** Fetches all queues in groups, bypassing the cache. */
+    /** Fetches all queues, grouped by replication state, bypassing the cache. */
     public List<QueueGroup> freshGroups() {
         return queries.list(BASE_PATH.plus("groups"), QueueGroup.class);
     }

@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestHeader;
 
-/** Serves /api/connections, /api/channels and /api/consumers. Users without the monitoring tag see only their own. */
+/** Serves /api/connections, /api/channels and /api/consumers. Seeing other users' clients needs the monitoring tag. */
 @Api
 class ConnectionApi {
     /** The state of a connection that is already closing. Closing it again results in 404. */

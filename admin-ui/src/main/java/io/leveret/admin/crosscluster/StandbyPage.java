@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** Admin &gt; Replication: the roles of the vhosts, and the lag of the passive ones. */
+/** The Admin &gt; Replication page, which shows whether each vhost is active or passive, and its replication lag. */
 @Page
 class StandbyPage {
     private final BrokerQueries queries;

@@ -15,7 +15,7 @@ public record VhostRow(StandbyView view) {
     private static final int MAX_QUEUES = 100;
     private static final long MAX_PRECISE_LAG_MILLIS = 10_000;
 
-    /** A queue of a passive vhost. */
+    /** A queue in a passive vhost, which is replicated from another cluster. */
     public record PassiveQueue(
             String name,
             String lag,
@@ -23,7 +23,7 @@ public record VhostRow(StandbyView view) {
             String messages,
             @Nullable String reason) {}
 
-    /** A passive cluster that follows an active vhost. */
+    /** A standby cluster that replicates a vhost from this one. */
     public record Follower(
             String name,
             Pill state,

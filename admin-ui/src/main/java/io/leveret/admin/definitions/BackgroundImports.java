@@ -12,18 +12,18 @@ import org.springframework.security.concurrent.DelegatingSecurityContextExecutor
 import org.springframework.stereotype.Component;
 
 /**
- * Runs UI imports in the background, so that no proxy times out the request. The node finishes an import even if this
- * admin exits. Thread-safe. Bound: one import at a time, and the last outcome.
+ * Runs definitions imports from the UI in the background, so that no proxy times out the request. The node finishes an
+ * import even if this process exits. Thread-safe. Runs one import at a time, and retains only the last outcome.
  */
 @Component
 class BackgroundImports {
-    /** Most imports finish within this time, so no progress page is needed. */
+    /** How long the request waits for an import before a progress page is shown. Most imports finish sooner. */
     private static final int INITIAL_WAIT_SECONDS = 2;
 
     private final Executor executor;
     private @Nullable ImportTask lastImport;
 
-    /** @param outcome the model attributes that display the result */
+    /** An import started by a user. {@code outcome} yields the model attributes that display the result. */
     private record ImportTask(String user, CompletableFuture<Map<String, Object>> outcome) {}
 
     BackgroundImports() {

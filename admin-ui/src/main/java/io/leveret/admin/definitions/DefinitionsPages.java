@@ -27,7 +27,7 @@ import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import tools.jackson.databind.JsonNode;
 
-/** Admin &gt; Definitions: exports all definitions to a file, and imports them from one. */
+/** The Admin &gt; Definitions page, which exports all definitions to a file and imports them from one. */
 @Page
 class DefinitionsPages {
     private static final int REFRESH_SECONDS = 2;

@@ -8,13 +8,13 @@ import io.leveret.model.view.ImportReport;
 import java.util.List;
 import java.util.Map;
 
-/** An uploaded definitions file, to be imported into a vhost or, if that is empty, into the whole cluster. */
+/** An uploaded definitions file and its target vhost. An empty {@code vhost} means the whole cluster. */
 record DefinitionsUpload(String vhost, Map<String, Object> definitions) {
     static List<ImportProgress> importsInProgress(BrokerQueries queries) {
         return queries.list(ControlPath.of("imports"), ImportProgress.class);
     }
 
-    /** Previews the import. This is a query, so it is not recorded in the history. */
+    /** Previews the import. A preview changes nothing, so it is not recorded in the change history. */
     ImportReport dryRun(BrokerQueries queries) {
         return queries.query(path().with("dry-run", "true"), definitions, ImportReport.class);
     }

@@ -134,7 +134,7 @@ class ExchangeApi {
         return ResponseEntity.status(response.status()).body(outcome);
     }
 
-    /** Allows line breaks, which the base64 command emits, and, unlike RabbitMQ, missing padding. */
+    /** Strips whitespace and validates the payload. Unlike in RabbitMQ, the padding may be missing. */
     private static String normalizeBase64(String payload) {
         String stripped = payload.replaceAll("[ \\t\\r\\n]+", "");
         JsonBody.requireBase64(stripped);

@@ -56,7 +56,7 @@ class ExchangeDeletionPage {
         return "exchange/delete";
     }
 
-    /** @param seen the number of bindings that were shown on the confirmation page */
+    /** Deletes the exchange, unless it has more bindings than the confirmation page showed ({@code seen}). */
     @PostMapping(PATH)
     String delete(
             @RequestParam String in,

@@ -85,7 +85,7 @@ class ExchangePage {
         return page(vhost, name, frame, model);
     }
 
-    /** Takes the name as a query parameter, for names that cannot appear in a path. */
+    /** Serves the exchange page by query parameter, for exchange names that cannot appear in a URL path. */
     @GetMapping("/exchange")
     String exchangeByQuery(
             @RequestParam String vhost,

@@ -53,7 +53,7 @@ class FederationApi {
                 .toList();
     }
 
-    /** @param node sent by RabbitMQ clients but ignored, because the link is found on any node */
+    /** Restarts a link. {@code node} exists for RabbitMQ compatibility and is ignored: any node can find the link. */
     @DeleteMapping("/federation-links/vhost/{vhost}/{id}/{node}/restart")
     @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> restart(@PathVariable String vhost, @PathVariable String id, @PathVariable String node) {

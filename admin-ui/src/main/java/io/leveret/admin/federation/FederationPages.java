@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Federation: the links with their states, the upstreams, and a form for a new upstream. */
+/** The Admin &gt; Federation page, which lists the federation links and upstreams, and can add an upstream. */
 @Page
 class FederationPages {
     private static final List<String> STRING_KEYS = List.of("uri", "exchange", "queue", "ack-mode");

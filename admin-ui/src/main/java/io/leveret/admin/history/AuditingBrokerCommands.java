@@ -74,7 +74,7 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
     }
 
-    /** Always clears the caches, because even a change that got no response may have been applied. */
+    /** Sends the change and clears the caches, even on failure, because the change may still have been applied. */
     private CommandResponse send(Mutation mutation) {
         try {
             return client.apply(mutation);

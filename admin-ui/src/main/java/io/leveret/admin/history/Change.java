@@ -19,11 +19,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A history row: a copy of a timeline entry or, until a node records the change, this admin's own record of it. */
+/** A row of the change history. It starts as a local record, and is replaced by the cluster's timeline entry. */
 @Entity
 @Table(name = "change_made")
 public class Change {
-    /** The topic of rows that exist only in this admin's database. */
+    /** The {@code topic} of rows that were recorded only locally, and have no entry in the cluster's timeline. */
     static final String LOCAL = "local";
 
     /** The result of a change. A row remains {@code STARTED} if the admin stopped before the change completed. */
@@ -72,7 +72,7 @@ public class Change {
 
     private @Nullable String reason;
 
-    /** Null in rows written by release 1.0.0, as is {@code topic}. */
+    /** The id of the timeline entry. This and {@code topic} are null in rows written by release 1.0.0. */
     @Column(name = "entry_id")
     private @Nullable String entryId;
 
@@ -135,12 +135,12 @@ public class Change {
         return !node.isEmpty();
     }
 
-    /** If several nodes have recorded the same entry, the version that sorts first wins. */
+    /** Whether the entry should replace this row. If several nodes recorded it, the earliest version wins. */
     boolean isSupersededBy(TimelineEntry entry) {
         return topic != null && (!isImported() || entry.order() < listedAt.toEpochMilli());
     }
 
-    /** Ignores the kind, because the pages of release 1.0.0 name some kinds differently. */
+    /** Whether the entry describes the same request. The object kind is ignored, as release 1.0.0 used other names. */
     boolean isSameRequest(TimelineEntry entry) {
         TimelineEntry.Action action = entry.action();
         return userName.equals(entry.author().user())

@@ -98,7 +98,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
         return change.outcome() == Change.Outcome.DONE;
     }
 
-    /** Only policies can be restored. Other objects have messages or passwords, which the history does not store. */
+    /** Whether the change can be undone. Only policies can, as the history stores no messages or passwords. */
     public boolean mayRollBack() {
         return isDone()
                 && POLICIES.contains(change.kind())
@@ -145,7 +145,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     private static Map<String, Object> flatten(@Nullable String json) {
         Map<String, Object> flattened = new TreeMap<>();
         JsonNode state = Json.parse(Objects.requireNonNullElse(PasswordRedactor.redactJson(json), "{}"));
-        // Limits and topic permissions are lists.
+        // Limits and topic permissions are JSON arrays. An array with several elements is compared as a whole.
         if (state.isArray() && state.size() > 1) {
             return Map.of("all", state.toString());
         }

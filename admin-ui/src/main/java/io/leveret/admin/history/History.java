@@ -13,7 +13,7 @@ import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
 import org.springframework.stereotype.Component;
 
-/** Reads changes and events. It imports new timeline entries first, so that all admins return the same result. */
+/** Reads the change history. It first imports new entries from the cluster, so that all admin instances agree. */
 @Component
 public class History implements DeletionLog {
     private static final Sort NEWEST_FIRST = Sort.by(Sort.Direction.DESC, "listedAt", "id");
@@ -30,7 +30,7 @@ public class History implements DeletionLog {
     /** A history filter. An empty {@code kind} or {@code name} matches all. */
     record Selection(String kind, String vhost, String name) {}
 
-    /** @param isCurrent false if the rows may be stale because the timeline could not be fetched */
+    /** The rows to display. {@code isCurrent} is false if they may be stale because the cluster was unreachable. */
     record Listing(List<ChangeRow> rows, boolean isCurrent) {}
 
     /** Returns the latest rows, newest first, without access filtering. */
@@ -68,7 +68,7 @@ public class History implements DeletionLog {
                 : changes.findByKindAndVhostAndName(selection.kind(), selection.vhost(), selection.name(), page);
     }
 
-    /** @param id a timeline entry id, or a row id that is local to this admin */
+    /** Finds a row by its timeline entry id, or by its numeric id in the local database. */
     Optional<ChangeRow> findById(String id) {
         importer.catchUp();
         return (id.matches("[0-9]{1,18}") ? changes.findById(Long.parseLong(id)) : changes.findByEntryId(id))
@@ -85,7 +85,7 @@ public class History implements DeletionLog {
                     .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
                     .findFirst();
         } catch (DataAccessException e) {
-            // The not-found page is still useful without this detail.
+            // The deletion notice is optional, so show the "not found" page without it.
             return Optional.empty();
         }
     }

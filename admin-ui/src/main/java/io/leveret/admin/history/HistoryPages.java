@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; History: lists the timeline. */
+/** The Admin &gt; History page, which lists changes and cluster events. */
 @Page
 class HistoryPages {
     private static final int MAX_ROWS = 200;

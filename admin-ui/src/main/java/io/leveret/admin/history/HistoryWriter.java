@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Writes history rows. The admin records a change before sending it, and the node's timeline entry later replaces that
- * row. Thread-safe. Bound: {@link #MAX_ROWS} per topic, plus the rows written by release 1.0.0.
+ * Writes history rows. A change is recorded before it is sent, and the node's timeline entry later replaces that row.
+ * Thread-safe. Retains {@link #MAX_ROWS} rows per topic, plus those written by release 1.0.0.
  */
 @Component
 class HistoryWriter {
     static final int MAX_ROWS = 10_000;
 
-    /** Tolerance for clock skew between the admin and a node when matching a row to an entry. */
+    /** Tolerated clock skew between this process and a node when matching a local row to a timeline entry. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final ChangeRepository changes;
@@ -41,7 +41,7 @@ class HistoryWriter {
         topicsToPrune.add(topic);
     }
 
-    /** Completes a row, unless the node's entry has already replaced it. */
+    /** Records the outcome of a change, unless the row has already been replaced by the node's timeline entry. */
     synchronized void complete(String entryId, Consumer<Change> update) {
         changes.findByEntryId(entryId).filter(row -> !row.isImported()).ifPresent(row -> {
             update.accept(row);
@@ -69,8 +69,8 @@ class HistoryWriter {
     }
 
     /**
-     * Links the entry to this admin's release 1.0.0 row for the same change, if any. Such a row exists if the admin,
-     * before its own upgrade, sent the change to a node that was already upgraded.
+     * Links the entry to an existing row that release 1.0.0 wrote for the same change. Such rows are left over from a
+     * rolling upgrade, in which a 1.0.0 admin process sent changes to nodes that were already upgraded.
      */
     private boolean tryLinkLegacyRow(TimelineEntry entry) {
         Change legacyRow = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? findLegacyRow(entry) : null;

@@ -10,7 +10,7 @@ import org.springframework.transaction.annotation.Transactional;
 interface StatisticsRepository extends JpaRepository<StatisticsSample, Long> {
     List<StatisticsSample> findByTakenAtAfterOrderByTakenAt(Instant from);
 
-    /** Uses native SQL, because Spring would load a 500-class parser for one line of JPQL. */
+    /** Deletes old samples. Uses native SQL, because JPQL would make Spring load a parser of 500 classes. */
     @Modifying
     @Transactional
     @NativeQuery("delete from statistics_sample where taken_at < :before")

@@ -34,10 +34,10 @@ public class StatisticsSampler {
     private static final Duration PERSIST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration DB_RETENTION = Duration.ofDays(7);
 
-    /** Sampling reads every queue, so one poll is skipped per this many queues. */
+    /** Sampling reads every queue, so it slows down on large clusters: one poll is skipped per this many queues. */
     private static final int QUEUES_PER_SKIPPED_POLL = 3_000;
 
-    /** A longer pause between samples would appear as a gap in the chart. */
+    /** Limit on consecutive skipped polls. A longer pause between samples would appear as a gap in the chart. */
     private static final int MAX_SKIPPED_POLLS = 2;
 
     /** Maximum number of points that a chart can display. */
@@ -133,7 +133,7 @@ public class StatisticsSampler {
         }
     }
 
-    /** Stores a sample, and deletes those that are more than a week older. */
+    /** Stores a sample, and deletes the samples that are older than a week. */
     public void persist(StatisticsSample.Sample sample) {
         try {
             samples.save(new StatisticsSample(sample));

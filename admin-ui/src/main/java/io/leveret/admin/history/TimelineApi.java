@@ -12,7 +12,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 /** Serves /api/timeline. */
 @Api
 class TimelineApi {
-    /** Set when the admin could not verify with a node that its copy of the timeline is current. */
+    /** Response header that is set if the result may be stale because no node could be reached. */
     private static final String STALE_HEADER = "Leveret-Stale";
 
     private final History history;

@@ -15,7 +15,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 
-/** Copies the cluster's timeline into the database, so that it remains readable when no node responds. Thread-safe. */
+/** Copies the cluster's event timeline to the local database, so that it is readable in an outage. Thread-safe. */
 @Component
 @Lazy(false)
 class TimelineImporter {
@@ -47,7 +47,7 @@ class TimelineImporter {
         }
     }
 
-    /** Imports new entries. Returns true if the copy now has every entry that a node had when this was called. */
+    /** Imports new entries. Returns true if the local copy has caught up with the node that was queried. */
     boolean catchUp() {
         try {
             if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

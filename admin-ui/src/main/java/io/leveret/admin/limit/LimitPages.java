@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Limits: the limits of virtual hosts and users, each with its current usage. */
+/** The Admin &gt; Limits page, which shows the limits of vhosts and users, each with its current usage. */
 @Page
 class LimitPages {
     private static final String VHOST = "vhost";

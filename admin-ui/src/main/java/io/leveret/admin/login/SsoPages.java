@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Redirects to the identity provider and handles the callback. Stateless, so any admin can serve the callback. */
+/** Redirects to the identity provider and handles its callback. Stateless, so any instance can serve the callback. */
 @Controller
 class SsoPages {
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(15);
@@ -59,7 +59,7 @@ class SsoPages {
         this.clock = clock;
     }
 
-    /** The {@code again} parameter forces a new login prompt, so that a user without tags can switch accounts. */
+    /** Starts single sign-on. The {@code again} parameter forces a login prompt, so that users can switch accounts. */
     @GetMapping(RequestPaths.SSO_START)
     @PublicEndpoint
     void start(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -84,7 +84,7 @@ class SsoPages {
                 .orElseThrow(() -> new LoginFailedException("This login did not begin in this browser tab, or it took"
                         + " over " + LOGIN_TIMEOUT.toMinutes() + " minutes. Try again."));
         String error = query.getOrDefault("error", "no code");
-        // Strict providers accept only a URI as the resource, while others need the plain name. Retry without it.
+        // Some providers reject a "resource" parameter that is not a URI, so retry without the parameter.
         if (error.equals("invalid_target") && pending.hasResource()) {
             redirectToProvider(false, pending.asksAgain(), request, response);
             return;

@@ -1,4 +1,4 @@
-/** The login page, and the two pages of single sign-on. */
+/** The login page, and the endpoints for single sign-on. */
 @NullMarked
 package io.leveret.admin.login;
 

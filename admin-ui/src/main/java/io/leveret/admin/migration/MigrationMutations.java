@@ -16,12 +16,12 @@ final class MigrationMutations {
         return Mutation.action(verb, new Mutation.Subject("migration", "", "migration", null), method, path, body);
     }
 
-    /** @param request contains {@code from}, and optionally {@code amqp} */
+    /** Starts a migration. {@code request} has the source URL in "from", and optionally "amqp" addresses. */
     static Mutation start(Map<String, Object> request) {
         return step("start", "POST", PATH, request);
     }
 
-    /** @param pattern matches the names of the queues to drain */
+    /** Moves all messages of the queues whose names match {@code pattern}. */
     static Mutation drain(String pattern) {
         return step("drain", "POST", ControlPath.of("migration", "drain"), Map.of("pattern", pattern));
     }
@@ -30,7 +30,7 @@ final class MigrationMutations {
         return step("back", "POST", ControlPath.of("migration", "back"), Map.of());
     }
 
-    /** @param force whether to finish even if messages or clients remain */
+    /** Ends the migration. With {@code force}, it ends even if messages or clients remain. */
     static Mutation finish(boolean force, boolean ignoreClients) {
         ControlPath path = ignoreClients ? PATH.with("ignore-clients", "true") : PATH;
         return step("finish", "DELETE", force ? path.with("force", "true") : path, null);

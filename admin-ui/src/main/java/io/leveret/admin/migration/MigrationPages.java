@@ -21,7 +21,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Migration: checks another cluster, starts a migration, and shows its progress. */
+/** The Admin &gt; Migration page, which checks a source cluster, starts a migration and shows its progress. */
 @Page
 class MigrationPages {
     private static final String VIEW = "migration/list";
@@ -90,7 +90,7 @@ class MigrationPages {
             if (step.equals("check")) {
                 flash.addFlashAttribute("refused", reason);
             } else {
-                // A step makes several changes across two clusters, and the node does not report which succeeded.
+                // A step changes both clusters, and the error does not say which of its changes succeeded.
                 flash.addFlashAttribute(
                         "unfinished",
                         reason + " The step may be partly done: check the status below before you repeat it.");

@@ -1,4 +1,4 @@
-/** Admin &gt; Migration: moves a running RabbitMQ cluster to this one. */
+/** The HTTP API and page for migrating a running RabbitMQ cluster to this cluster. */
 @NullMarked
 package io.leveret.admin.migration;
 

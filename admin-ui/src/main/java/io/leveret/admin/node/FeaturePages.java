@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Feature flags. */
+/** The Admin &gt; Feature flags page, which lists and enables feature flags. */
 @Page
 @RequiresTag(Tag.ADMINISTRATOR)
 class FeaturePages {

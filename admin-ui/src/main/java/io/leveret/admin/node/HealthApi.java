@@ -20,10 +20,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Serves the health checks for the node given in the {@code node} parameter, or else the admin's own node, if any. */
+/** Serves the health checks. They apply to the node in the {@code node} parameter, or by default the local node. */
 @Api
 class HealthApi {
-    /** Names the checked node. It is a header because scripts compare the body with RabbitMQ's. */
+    /** Response header that names the checked node. The body must stay identical to RabbitMQ's, for scripts. */
     private static final String NODE_HEADER = "Leveret-Node";
 
     private final BrokerQueries queries;
@@ -55,14 +55,14 @@ class HealthApi {
             @PathVariable String check, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         Map<Object, Object> json =
                 new LinkedHashMap<>(check(node, response, ControlPath.of("health", "checks", check)));
-        // Name the node, so that an operator about to stop one can see that this "ok" may refer to another.
+        // An arbitrary node was checked, so name it. The operator may be about to stop a different one.
         if (check.startsWith("node-is-") && node.isEmpty() && localNode.isEmpty()) {
             json.put("node", response.getHeader(NODE_HEADER));
         }
         return json;
     }
 
-    /** Checks all nodes if there is no target node, because each has its own connections to the backends. */
+    /** Checks the authentication backends from one node or, by default, from all: each has its own connections. */
     @GetMapping("/health/checks/auth-backends")
     ResponseEntity<Object> authBackends(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         List<AuthBackendView> backends = fetchBackends(node.isEmpty() ? localNode : node, response);
@@ -97,7 +97,7 @@ class HealthApi {
                     AuthBackendView[].class,
                     name -> setNodeHeader(name, response)));
         } catch (BrokerRefusedException e) {
-            // Earlier releases have no external backends.
+            // Nodes of earlier releases lack this endpoint, and support no external authentication backends.
             if (e.status() == 404) {
                 return List.of();
             }
@@ -142,7 +142,10 @@ class HealthApi {
         return check(node, response, ControlPath.of("health", "checks", "certificate-expiration", within, unit));
     }
 
-    /** Never falls back to another node, whose result could let a rolling restart stop the only complete replica. */
+    /**
+     * Runs a health check without failing over. A result from the wrong node could let a rolling restart stop the only
+     * in-sync replica of a queue.
+     */
     private Map<?, ?> check(String requestedNode, HttpServletResponse response, ControlPath path) {
         String node = requestedNode.isEmpty() ? localNode : requestedNode;
         return queries.getFrom(node, path, Map.class, name -> setNodeHeader(name, response));

@@ -20,7 +20,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import tools.jackson.databind.JsonNode;
 
-/** Admin &gt; Maintenance: drains and revives nodes, and resets statistics. */
+/** The Admin &gt; Maintenance page, which drains and revives nodes, and resets statistics. */
 @Page
 @RequiresTag(Tag.ADMINISTRATOR)
 class MaintenancePages {
@@ -34,7 +34,7 @@ class MaintenancePages {
         this.actions = actions;
     }
 
-    /** @param drain the node for which to show the drain confirmation */
+    /** Shows the page. If {@code drain} names a node, the page asks for confirmation to drain it. */
     @GetMapping("/maintenance")
     String page(@RequestParam(defaultValue = "") String drain, @ModelAttribute("frame") PageFrame frame, Model model) {
         JsonNode statusByNode = queries.get(ControlPath.of("maintenance"), JsonNode.class);

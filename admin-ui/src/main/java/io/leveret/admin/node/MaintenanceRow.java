@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A row of the maintenance page. {@code left} is the work remaining on the node, or null if it did not respond. */
+/** A row of the maintenance page. {@code left} lists what still runs on the node; null if it did not respond. */
 public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
     private static final int MAX_LISTED_QUEUES = 10;
 

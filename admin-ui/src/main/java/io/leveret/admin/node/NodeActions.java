@@ -35,7 +35,7 @@ class NodeActions {
                 "reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
     }
 
-    /** Resets the statistics of all nodes, and this admin's chart samples. */
+    /** Resets the statistics of all nodes, and deletes the locally stored chart samples. */
     CommandResponse resetStats() {
         Mutation.Subject subject = new Mutation.Subject("statistics", "", "of all nodes", null);
         CommandResponse result =

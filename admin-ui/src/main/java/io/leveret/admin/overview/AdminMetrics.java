@@ -11,7 +11,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Exposes the admin's own Prometheus metrics. The endpoint is unauthenticated, so it omits all cluster data. */
+/** Exposes the Prometheus metrics of the admin process. The endpoint is unauthenticated, so it has no cluster data. */
 @RestController
 class AdminMetrics {
     private static final MediaType TEXT_FORMAT = MediaType.parseMediaType("text/plain; version=0.0.4; charset=utf-8");

@@ -5,7 +5,7 @@ import io.leveret.model.view.BridgeSummary;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A warning on the overview page about shovels, federation links or migration bridges that are down or blocked. */
+/** A warning on the overview page about shovels, federation links or queue migrations that are down or blocked. */
 public record BridgeNotice(String text, String link) {
     static List<BridgeNotice> all(List<BridgeSummary> summaries) {
         return summaries.stream()

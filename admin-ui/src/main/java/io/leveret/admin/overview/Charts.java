@@ -24,8 +24,8 @@ import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
 /**
- * Builds the overview charts for a user-selected time span. The admin's own samples cover all vhosts, so users without
- * the monitoring tag get the nodes' samples for their own vhosts instead.
+ * Builds the overview charts for a user-selected time span. The locally stored samples cover all vhosts and need the
+ * monitoring tag. For other users, samples of only their vhosts are fetched from the nodes.
  */
 @Component
 class Charts {
@@ -107,7 +107,7 @@ class Charts {
                 : samples.values().get(index);
     }
 
-    /** Averages over a window, because nodes do not read their counters exactly at the sample times. */
+    /** Returns a rate, averaged over several samples because nodes do not read their counters at exact intervals. */
     private static double perSecond(MessageStats stats, Counter counter, int index) {
         MessageStats.Count count = stats.counts().get(counter);
         Samples samples = count == null ? null : count.rate().samples();

@@ -41,7 +41,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Cluster: shows replica placement, and offers cluster-wide actions. Also serves the node pages. */
+/** Serves the Admin &gt; Cluster page, with replica placement and cluster-wide actions, and the node pages. */
 @Page
 class ClusterPage {
     private static final int MAX_PLACEMENT_ROWS = 30;
@@ -156,7 +156,7 @@ class ClusterPage {
     }
 
     private Confirmation rebalanceConfirmation(ClusterState cluster, boolean leadersOnly) {
-        // A node of release 1.0.0 moves only leaders.
+        // Nodes of release 1.0.0 have no plan endpoint, and rebalance only queue leaders.
         RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, leadersOnly), RebalancePlan.class)
                 .orElseGet(() -> new RebalancePlan(
                         List.of(), queries.list(ControlPath.of("rebalance", "queues"), QueueMoves.class), List.of()));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A notice about a node that is down, with the start of the outage and the queues that the node held. */
 public record DownNodeNotice(String name, String since, String held) {
 
-    /** @param queues the queues visible to the user */
+    /** Returns a notice for each node that is down. {@code queues} are those that the user may see. */
     static List<DownNodeNotice> all(ClusterState cluster, List<QueueSafety> queues, Clock clock) {
         return cluster.nodes().stream()
                 .filter(node -> !node.isRunning())

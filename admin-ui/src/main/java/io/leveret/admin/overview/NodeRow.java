@@ -75,15 +75,15 @@ public record NodeRow(NodeView node) {
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapUsed() : stats.memoryUsed();
     }
 
-    /** Returns the lower of the watermark and the maximum heap size. Reaching either raises the alarm. */
+    /** Returns the memory watermark or the maximum heap size, whichever is lower. Either can raise a memory alarm. */
     public @Nullable Long memoryLimit() {
         NodeFigures stats = node.figures();
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapMax() : stats.memoryLimit();
     }
 
     /**
-     * Whether the heap is the tighter limit. False if usage exceeds the watermark, which is then the cause of the
-     * alarm, or if the node runs an earlier release that reports no heap.
+     * Whether the maximum heap size is below the memory watermark. False if usage already exceeds the watermark, which
+     * then causes the alarm, or if the node runs an earlier release that does not report its heap size.
      */
     private static boolean isLimitedByHeap(NodeFigures stats) {
         Long heap = stats.heapMax();

@@ -47,7 +47,7 @@ class OverviewApi {
     Object overview(HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("overview"));
         ObjectNode overview = (ObjectNode) Json.toTree(queries.get(path, OverviewView.class));
-        // Monitoring tools expect the node on the host that they queried, even if another node responded.
+        // Report the local node, because monitoring tools expect the node on the host that they queried.
         if (!localNode.isEmpty()) {
             overview.put("node", localNode);
         }
@@ -58,7 +58,7 @@ class OverviewApi {
         return ListQuery.selectColumns(request, overview);
     }
 
-    /** Replaces the control API ports that the nodes report with the admin's port, which HTTP API clients use. */
+    /** Reports this server's port as the HTTP port, instead of the nodes' internal control API ports. */
     private static void substituteAdminPort(ObjectNode overview, HttpServletRequest request) {
         int port = request.getLocalPort();
         for (JsonNode element : overview.path("listeners")) {

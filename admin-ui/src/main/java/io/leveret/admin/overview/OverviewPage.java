@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Serves the home page, with queue safety, totals, charts and nodes. */
+/** Serves the home page, with the replication health of the queues, totals, charts and nodes. */
 @Page
 class OverviewPage {
     private static final int MAX_RECENT_CHANGES = 6;
@@ -76,7 +76,7 @@ class OverviewPage {
         return "overview/page";
     }
 
-    /** Returns an empty list for nodes of earlier releases, which do not support this request. */
+    /** Returns warnings about shovels, federation links and migrations. Nodes of earlier releases report none. */
     private List<BridgeNotice> bridgeNotices() {
         return BridgeNotice.all(queries.find(ControlPath.of("bridges"), BridgeSummary[].class)
                 .map(List::of)
@@ -114,7 +114,7 @@ class OverviewPage {
         return Formats.rate(stats.perSecond(counter));
     }
 
-    /** A node's "http" listener is its control API. The equivalent of RabbitMQ's "http" port is the admin's. */
+    /** Lists the ports by protocol. The nodes' "http" listeners are labelled as the internal control API. */
     private static List<Port> ports(List<ListenerView> listeners, HttpServletRequest request) {
         Map<String, TreeSet<Integer>> byProtocol = new TreeMap<>();
         byProtocol.put(request.getScheme() + " (UI and HTTP API)", new TreeSet<>(List.of(request.getLocalPort())));

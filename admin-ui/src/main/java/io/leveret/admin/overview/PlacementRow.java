@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Groups the queues that have the same verdict and replica placement, so that a few rows summarise a cluster. */
+/** A summary row for all queues that have the same safety rating and the same replica placement. */
 public record PlacementRow(Layout shape, long count) {
     private static final Comparator<PlacementRow> WORST_FIRST = Comparator.comparing(
                     (PlacementRow row) -> row.shape().verdict())
             .thenComparing(PlacementRow::count, Comparator.reverseOrder())
             .thenComparing(row -> row.shape().key());
 
-    /** The grouping key: a verdict and one cell per node, without per-queue synchronisation progress. */
+    /** The grouping key: the safety rating and the replica state on each node, without synchronisation progress. */
     public record Layout(Verdict verdict, List<RiskRow.Cell> cells) {
         static Layout of(QueueSafety group, List<NodeView> nodes, Clock clock) {
             return new Layout(
@@ -54,7 +54,7 @@ public record PlacementRow(Layout shape, long count) {
         return Formats.count(count, "queue");
     }
 
-    /** Returns a link to the list of these queues. */
+    /** Returns a link to the list of the queues in this row. */
     public String link() {
         return "/cluster?copies=" + PercentEncoding.encode(shape.key()) + "#mx-h";
     }

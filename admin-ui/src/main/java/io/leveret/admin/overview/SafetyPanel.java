@@ -19,7 +19,7 @@ import java.util.Map;
 /**
  * The "What is safe" panel of the overview page. Unsafe queues are grouped by reason, worst first.
  *
- * @param losses the impact of losing each node; empty if any loss would stop all queues, or a forecast is missing
+ * @param losses the impact of losing each node; empty if it is unknown, or if any loss would cost the majority
  * @param isUrgent whether to show the panel above the totals. Queues that were never mirrored are not urgent.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -38,7 +38,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             return Verdicts.rowClass(reason.verdict());
         }
 
-        /** Returns a link to the list of these queues. */
+        /** Returns a link to the list of the queues in this group. */
         public String link() {
             return "/queues?reason=" + reason.word();
         }

@@ -8,12 +8,12 @@ import io.leveret.model.view.SetAsideView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A notice about the messages that a node has set aside, in all vhosts. {@code more} counts any unlisted queues. */
+/** A notice about messages that a node has set aside for manual recovery. {@code more} counts any unlisted queues. */
 public record SetAsideNotice(String name, String title, List<Row> rows, String more) {
-    /** The set-aside messages of one queue. */
+    /** The messages of one queue that are set aside until an operator restores or discards them. */
     public record Row(String id, String what, String reason) {}
 
-    /** Skips nodes that report no summary, because they are down or their release never sets messages aside. */
+    /** Returns a notice per affected node. Nodes that are down or run an earlier release report nothing. */
     static List<SetAsideNotice> all(ClusterState cluster) {
         List<SetAsideNotice> notices = new ArrayList<>();
         for (NodeView node : cluster.nodes()) {

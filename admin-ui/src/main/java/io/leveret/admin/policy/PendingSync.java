@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** A policy's queues that await manual synchronisation. {@code policy} is empty if only an operator policy applies. */
+/** The number of a policy's queues that need a manual sync. {@code policy} is empty for an operator policy. */
 public record PendingSync(String vhost, String policy, long queues) {
     private static final int MAX_ENTRIES = 10;
 

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 
 /**
- * Identifies the policy and effects that the user has confirmed, in a hidden field, because the form remains editable
- * below the prompt. It only guards against mistakes, since the API lets the user save anything.
+ * Records which policy and which effects the user has confirmed. It is sent in a hidden field, because the form stays
+ * editable after the prompt. This guards against mistakes, not attacks: the API can save any policy.
  *
  * @param policy a digest of the form
- * @param counts the displayed numbers of moves and risks, if any. Byte counts change constantly, and are excluded.
+ * @param counts the displayed numbers of affected queues and mirrors. Byte counts are too volatile to include.
  */
 record PolicyConfirmation(String policy, List<Integer> counts) {
 
-    /** @param form a form without validation errors */
+    /** Creates the confirmation for a form, which must have passed validation. */
     static PolicyConfirmation of(PolicyForm form, @Nullable PolicyPreview effects) {
         String json = Json.serialize(List.of(form.vhost(), form.name(), form.body()));
         return new PolicyConfirmation(
@@ -37,7 +37,7 @@ record PolicyConfirmation(String policy, List<Integer> counts) {
         return policy + counts.stream().map(count -> "." + count).collect(Collectors.joining());
     }
 
-    /** Whether the submitted field confirms the same policy, with effects at least as large as these. */
+    /** Whether the user has already confirmed this policy, with previewed effects no smaller than the current ones. */
     boolean isCoveredBy(String submitted) {
         String[] parts = submitted.split("\\.", -1);
         return submitted.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")

@@ -32,7 +32,7 @@ final class PolicyDeleter {
         this.commands = commands;
     }
 
-    /** Identifies a policy. {@code page} is the first path segment, and {@code kind} the object kind in the history. */
+    /** Identifies a policy. {@code page} is its URL prefix, and {@code kind} is "policy" or "operator policy". */
     record Target(String page, String kind, String vhost, String name) {
         ControlPath path() {
             return ControlPath.of(page, vhost, name);
@@ -64,7 +64,7 @@ final class PolicyDeleter {
             flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from History.");
             return;
         }
-        // Override the vhost in the submitted version, because permissions were checked only for the target's.
+        // Ignore the vhost in the submitted JSON, because permissions were checked only for the target vhost.
         version.put("vhost", target.vhost()).put("name", target.name());
         if (!Confirmation.isConfirmed(fields)) {
             PolicyView existing = queries.find(target.path(), PolicyView.class).orElse(null);

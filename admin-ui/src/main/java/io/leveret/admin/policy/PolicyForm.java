@@ -50,7 +50,7 @@ public record PolicyForm(
         faults = List.copyOf(faults);
     }
 
-    /** Starts with three blank rows, because tutorials enter up to three keys. */
+    /** Creates an empty form with three blank rows, which is enough for a typical mirroring policy. */
     static PolicyForm empty(String vhost, String applyTo) {
         return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
@@ -69,7 +69,7 @@ public record PolicyForm(
                 List.of());
     }
 
-    /** Parses the submitted fields: {@code key1}, {@code value1}, … */
+    /** Parses a submitted form, whose rows are in the fields {@code key1}, {@code value1}, {@code key2} and so on. */
     static PolicyForm of(Map<String, String> fields) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= MAX_ROWS; i++) {

@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Policies and Admin &gt; Operator policies. Operator policies have fewer keys. */
+/** Serves the pages that list and edit policies and operator policies. The latter allow fewer keys. */
 @Page
 class PolicyPages {
     private static final String PATH_PATTERN = "{path:policies|operator-policies}";
@@ -138,7 +138,7 @@ class PolicyPages {
             preview = PreviewPanel.of(effects, form.name(), frame.cluster());
         } catch (BrokerRefusedException e) {
             preview = PreviewPanel.forRefusal(e);
-            // The node would refuse the policy itself for the same reason.
+            // The preview was rejected as invalid, so saving the policy would fail too.
             if (e.status() == 400) {
                 return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
             }

@@ -5,7 +5,7 @@ import io.leveret.model.control.PolicyPreview;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A risk of a policy change, other than moving or dropping replicas, with its preview and button labels. */
+/** A risk of a policy change, such as losing messages to a TTL, with its texts for the preview and the button. */
 record PolicyRisk(int count, String sentence, String buttonText) {
 
     /** Returns every type of risk, always in the same order. */

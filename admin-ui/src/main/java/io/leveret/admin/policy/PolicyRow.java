@@ -37,7 +37,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
         return usage != null && usage.matched() == 0 && policy.applyTo().endsWith("queues");
     }
 
-    /** Whether the policy matches queues, but another policy applies to all of them. */
+    /** Whether the policy matches some queues, but is overridden by other policies on every one of them. */
     public boolean neverApplies() {
         return usage != null && usage.matched() > 0 && usage.applied() == 0;
     }

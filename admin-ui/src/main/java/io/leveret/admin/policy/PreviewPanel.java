@@ -9,7 +9,7 @@ import io.leveret.model.control.PolicyPreview;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The content of the "If you save this" panel. {@code note} is empty unless no preview is available. */
+/** The panel that previews the effects of saving a policy. {@code note} is set only if there is no preview. */
 public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queues, String note, String confirmation) {
 
     /** A formatted number and its label. */
@@ -17,14 +17,14 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
 
     private static final int MAX_LISTED_QUEUES = 20;
 
-    /** Smaller copies take seconds and need no confirmation, as tutorials save a first policy with one click. */
+    /** A policy change that copies more data than this needs confirmation. Smaller copies take only seconds. */
     private static final long LARGE_COPY_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
     }
 
-    /** Used when the node refused the preview. The effects are unknown, so saving requires confirmation. */
+    /** Creates the panel for a failed preview. The effects are unknown, so saving requires confirmation. */
     static PreviewPanel forRefusal(BrokerRefusedException refusal) {
         String note = "No preview: " + ErrorMessages.inWords(refusal.error().reason());
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview");
@@ -55,8 +55,8 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     }
 
     /**
-     * Describes the protection that the policy specifies but does not achieve. No queue becomes less safe, so this
-     * needs no confirmation.
+     * Returns warnings about queues that would not get the synchronised mirrors that the policy specifies. No queue is
+     * worse off than before, so these warnings need no confirmation.
      */
     static List<String> shortfalls(PolicyPreview preview) {
         List<String> shortfalls = new ArrayList<>();

@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A fetched message, formatted for display. */
 public record FetchedRow(String head, String properties, String payload) implements Serializable {
-    /** The node truncates longer payloads, because the messages are held in the session until they are displayed. */
+    /** Longer payloads are truncated, because fetched messages stay in the HTTP session until they are displayed. */
     static final int MAX_PAYLOAD_BYTES = 50_000;
 
     static List<FetchedRow> parseAll(String json) {

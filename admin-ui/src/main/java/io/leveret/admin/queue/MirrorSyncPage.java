@@ -23,7 +23,7 @@ class MirrorSyncPage {
         this.commands = commands;
     }
 
-    /** An empty vhost or policy matches all. */
+    /** Starts synchronising the mirrors of all queues of a vhost and policy. An empty value matches any. */
     @PostMapping("/synchronise")
     @RequiresTag(Tag.ADMINISTRATOR)
     String synchronise(

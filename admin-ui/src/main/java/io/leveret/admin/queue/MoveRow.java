@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** A message move operation, formatted for display. */
+/** An operation that moves messages out of a queue, formatted for display. */
 public record MoveRow(String vhost, MoveView move) {
     /** A queue that has received moved messages. */
     public record Destination(String name, String link, String count) {}

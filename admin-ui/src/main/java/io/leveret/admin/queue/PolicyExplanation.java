@@ -21,7 +21,7 @@ final class PolicyExplanation {
     private PolicyExplanation() {}
 
     /**
-     * An effective key and its value. The link to the policy is empty if the value comes from an argument.
+     * A policy key and its effective value. {@code link} is empty if the value comes from a queue argument.
      *
      * @param from the source, such as "policy ha", "operator policy cap" or "queue argument x-message-ttl"
      */

@@ -40,7 +40,7 @@ class QueueActionPages {
         this.commands = commands;
     }
 
-    /** @param started the id of the move that the user just started, to detect that it was lost with its node */
+    /** Lists a queue's message moves. {@code started} is the id of a new move, to detect if its node has failed. */
     @GetMapping("/queue/moves")
     String moves(
             @RequestParam String in,

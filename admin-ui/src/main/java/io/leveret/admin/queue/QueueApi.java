@@ -60,7 +60,7 @@ class QueueApi {
         return list(ControlPath.of("queues"), user::maySee, request);
     }
 
-    /** Same as the plain list, which already has all details. A vhost named "detailed" takes precedence. */
+    /** Serves /api/queues/detailed, an alias of /api/queues, unless there is a vhost named "detailed". */
     @GetMapping("/queues/" + DETAILED)
     Object detailed(HttpServletRequest request, SignedInUser user) {
         boolean isVhost = user.maySee(DETAILED)

@@ -88,7 +88,7 @@ final class QueueMutations {
                 verb, subject(vhost, name), "POST", path(vhost, name).plus("actions"), new QueueAction(action));
     }
 
-    /** Returns the subject for an operation that leaves the definition unchanged, so the history records no state. */
+    /** Identifies the queue for an action that leaves its definition unchanged, so the history needs no snapshot. */
     private static Mutation.Subject subject(String vhost, String name) {
         return new Mutation.Subject(KIND, vhost, name, null);
     }

@@ -64,7 +64,7 @@ class QueuePage {
         return page(vhost, name, frame, model);
     }
 
-    /** Takes the name as a query parameter, for names that cannot appear in a path. */
+    /** Serves the queue page by query parameter, for queue names that cannot appear in a URL path. */
     @GetMapping("/queue")
     String queueByQuery(
             @RequestParam String vhost,

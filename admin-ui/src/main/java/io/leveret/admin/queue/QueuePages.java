@@ -198,7 +198,7 @@ class QueuePages {
     }
 
     private static boolean matches(QueueSafety group, Map<String, String> parameters) {
-        // Internal queues hold messages too, so filters on replication include them.
+        // Internal queues are normally listed separately, but replication filters include them, as they hold data.
         if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
         }

@@ -120,7 +120,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Verdicts.pill(safety.verdict());
     }
 
-    /** Returns advice during an outage, or else the verdict's consequence, such as "1,204 messages only on rabbit2". */
+    /** Returns advice in an outage, or else the impact of losing the leader, such as "12 messages only on rabbit2". */
     public String verdictNote() {
         return switch (safety.reason()) {
             case NO_SPARE_NODE -> "no node to spare";
@@ -144,7 +144,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         };
     }
 
-    /** Describes the queue's problem, its impact and the remedy. */
+    /** Describes how safe the queue is and, if there is a problem, its impact and remedy. */
     public String sentence() {
         String finding = "This queue has " + Verdicts.finding(safety.reason(), List.of(safety));
         return switch (safety.verdict()) {
@@ -161,7 +161,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         };
     }
 
-    /** Describes the missing messages of an incomplete queue if a worse verdict would hide them. Otherwise empty. */
+    /** Describes messages that only an absent node has. Empty if there are none or {@link #sentence} covers them. */
     public String absentMessages() {
         SafetyReason missing = SafetyReason.MESSAGES_AWAY;
         return safety.reason() == missing || !safety.reasons().contains(missing)
@@ -213,7 +213,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Formats.number(stats == null ? null : stats.consumers());
     }
 
-    /** Returns the percentage of time during which no message waited for a consumer, or a dash without consumers. */
+    /** Returns the consumer capacity: the percentage of time in which messages could be delivered immediately. */
     public String capacity() {
         QueueFigures stats = queue().figures();
         Double capacity = stats == null || Objects.equals(stats.consumers(), 0) ? null : stats.consumerCapacity();

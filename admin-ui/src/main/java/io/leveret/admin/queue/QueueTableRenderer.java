@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the rows of the queue list. A template needs about 80 expressions per row, which takes almost a second for
- * 500 rows. The headings are in {@code queue/list.html}, in the same order. Not thread-safe.
+ * Renders the rows of the queue list in Java, because a template takes almost a second for 500 rows of about 80
+ * expressions each. The column order must match the headings in {@code queue/list.html}. Not thread-safe.
  */
 final class QueueTableRenderer {
     private final HtmlBuilder html = new HtmlBuilder();
@@ -114,7 +114,7 @@ final class QueueTableRenderer {
 
     private void writeSafety(Pill verdict, String note) {
         openCell("Safety", "half");
-        // A table row has no space for the note, so it is visible only in the card layout and on the queue page.
+        // Show the note as a tooltip. The stylesheet displays it in full only in the card layout for small screens.
         writePill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
         if (!note.isEmpty()) {
             html.element("small", note, "class", "muted note");

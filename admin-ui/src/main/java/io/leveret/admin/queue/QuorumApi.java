@@ -35,7 +35,7 @@ class QuorumApi {
                 replication.replicas().stream().map(ReplicaView::asQuorumMember).toList());
     }
 
-    /** Responds with 400, because clients interpret 404 as "nothing to do". */
+    /** Rejects manual placement of replicas. Uses 400, because clients would interpret 404 as "nothing to do". */
     @PostMapping({"/queues/quorum/{vhost}/{name}/replicas/add", "/queues/quorum/replicas/on/{node}/grow"})
     void add() {
         throw manualPlacementError();

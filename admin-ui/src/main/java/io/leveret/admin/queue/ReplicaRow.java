@@ -6,7 +6,7 @@ import io.leveret.model.view.ReplicaView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A row of the replica table. A replica is needed if its node is absent and may have messages the leader lacks. */
+/** A replica table row. {@code isNeeded} means that the node is absent and may have messages the leader lacks. */
 public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
     public String behind() {
         Long behind = mark.replica().behind();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Produces a one-sentence recommendation for a queue that is not safe. */
+/** Produces a one-sentence recommendation for a queue that is unavailable or would not survive a node failure. */
 public final class Advice {
     private Advice() {}
 
@@ -27,7 +27,7 @@ public final class Advice {
         return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
     }
 
-    /** Returns the absent nodes that may have messages which the leaders lack. */
+    /** Returns the absent nodes that may hold messages which the current queue leaders lack. */
     public static List<String> nodesWithMissingMessages(List<QueueSafety> queues) {
         return queues.stream()
                 .flatMap(queue -> queue.messagesOn().stream())

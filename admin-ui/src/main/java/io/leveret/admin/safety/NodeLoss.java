@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregates the per-queue forecasts for the loss of one running node, assuming that the others keep the majority.
+ * Summarises how the queues would be affected if one node failed, assuming that the others keep the majority.
  *
  * @param leads number of queues that the node leads, excluding temporary ones
- * @param missingMessages number of messages that the incomplete queues would lack; null if unknown for any of them
+ * @param missingMessages number of messages that would be missing after failover; null if unknown for any queue
  */
 public record NodeLoss(
         String node,

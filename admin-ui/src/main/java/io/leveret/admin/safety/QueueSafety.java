@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The safety assessment of a queue. The verdict and forecasts come from the responding node. The admin only downgrades
- * them, for conditions that the metadata does not record: alarms, and paused or unresponsive nodes.
+ * Assesses whether a queue would survive node failures. The rating comes from a broker node, and is downgraded here for
+ * conditions that the cluster metadata does not record: alarms, and paused or unresponsive nodes.
  *
  * @param replicas the replicas, leader first
  * @param names the queues covered: the queue itself, or all queues of the group that it represents
@@ -27,7 +27,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** The state of a replica whose node is running but not serving clients. */
     static final String NODE_PAUSED = "node paused";
 
-    /** Reasons that invalidate the forecasts, which assume that a majority survives. */
+    /** Conditions in which the effect of losing a node cannot be predicted, as the majority might not survive. */
     private static final Set<SafetyReason> NO_FORECAST_REASONS = Set.of(
             SafetyReason.NO_SPARE_NODE,
             SafetyReason.LINK_BROKEN,
@@ -39,7 +39,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return of(new QueueGroup(queue, List.of(queue.name())), cluster);
     }
 
-    /** Assesses all queues of a group together. */
+    /** Assesses a group of queues that have the same replica placement and state. */
     public static QueueSafety of(QueueGroup group, ClusterState cluster) {
         QueueView queue = group.example();
         List<ReplicaView> reported = reportedReplicas(queue);
@@ -83,7 +83,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return reason().verdict();
     }
 
-    /** Returns the most severe reason, which an operator should address first. */
+    /** Returns the most severe finding about the queue, which an operator should address first. */
     public SafetyReason reason() {
         if (!cluster.hasMajority()) {
             return SafetyReason.NO_MAJORITY;
@@ -106,14 +106,14 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return hasUnresponsiveReplica() ? SafetyReason.MIRROR_SILENT : null;
     }
 
-    /** Returns {@link #reason}, plus {@code MESSAGES_AWAY} if it applies, so that a worse reason does not hide it. */
+    /** Returns {@link #reason}, plus {@code MESSAGES_AWAY} if an absent node may have messages the leader lacks. */
     public Set<SafetyReason> reasons() {
         return messagesOn().isEmpty() ? EnumSet.of(reason()) : EnumSet.of(reason(), SafetyReason.MESSAGES_AWAY);
     }
 
     /**
-     * Whether the node provided forecasts, and based them on the same running nodes that the admin sees. Either side
-     * may detect a failure a few seconds before the other.
+     * Whether {@link #effectOfLosing} is reliable: the broker made a prediction, and agrees with this process on which
+     * nodes are running. Either side may detect a failure a few seconds before the other.
      */
     public boolean hasForecast() {
         return reportedSafety() != null
@@ -145,19 +145,19 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return replication == null ? List.of() : Objects.requireNonNullElse(replication.messagesOn(), List.of());
     }
 
-    /** Returns the approximate number of messages that an incomplete queue lacks, or null if unknown. */
+    /** Returns the approximate number of messages that exist only on absent nodes, or null if unknown. */
     public @Nullable Long missingMessages() {
         ReplicaView leader = leader();
         return leader == null ? null : leader.behind();
     }
 
-    /** Returns the forecast effect of losing the node, or {@code NONE} if there is no forecast. */
+    /** Returns the predicted effect on the queue if the node fails, or {@code NONE} if there is no prediction. */
     public Effect effectOfLosing(String node) {
         SafetyView reported = reportedSafety();
         return reported == null ? Effect.NONE : reported.effectOfLosing(node);
     }
 
-    /** Whether a mirror will lack the backlog until an operator synchronises it. */
+    /** Whether a mirror will lack the queue's older messages until an operator synchronises it manually. */
     public boolean needsSync() {
         SafetyView reported = reportedSafety();
         return reported != null && reported.needsSync();
@@ -203,7 +203,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return mirrors().stream().anyMatch(mirror -> !mirror.isRunning());
     }
 
-    /** Returns the number of in-sync replicas. A confirm waits for all of them. */
+    /** Returns the number of in-sync replicas. A publisher confirm waits for all of them. */
     public long inSync() {
         return replicas.stream().filter(ReplicaView::isInSync).count();
     }

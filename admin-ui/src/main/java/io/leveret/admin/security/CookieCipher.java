@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
-/** Compresses, encrypts and authenticates a string with the cluster secret, bound to an owner. Thread-safe. */
+/** Compresses and encrypts strings with the cluster secret. {@code owner} is AES-GCM associated data. Thread-safe. */
 public final class CookieCipher {
     private final AesGcm cipher;
 
-    /** @param purpose a label that is combined with the secret, so that each use has its own key */
+    /** Derives a key from the secret and a {@code purpose} label, so that each use has its own key. */
     public CookieCipher(String purpose, String secret) {
         byte[] key = Digests.sha256().digest(utf8("leveret " + purpose + "\n" + secret));
         cipher = AesGcm.withRandomNonces(key, new SecureRandom()::nextBytes);

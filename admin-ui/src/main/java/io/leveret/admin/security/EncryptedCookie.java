@@ -11,10 +11,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An encrypted, expiring browser-session cookie. A long value is split across several cookies. Thread-safe. */
 public final class EncryptedCookie<T> {
-    /** Maximum encoded length. Together with the other headers, it fits in HAProxy's default 16 kB buffer. */
+    /** Maximum encoded length of a value, chosen so that all request headers fit in HAProxy's 16 kB buffer. */
     static final int MAX_CHARS = 10_000;
 
-    /** Browsers limit a cookie to 4,096 bytes, including its name and attributes. */
+    /** Maximum length of each cookie's value. Browsers allow 4,096 bytes, including the name and attributes. */
     private static final int PART_CHARS = 3_400;
 
     private static final int MAX_PARTS = (MAX_CHARS + PART_CHARS - 1) / PART_CHARS;
@@ -46,7 +46,7 @@ public final class EncryptedCookie<T> {
                 name);
     }
 
-    /** @param value its encoded length must not exceed {@link #MAX_CHARS} */
+    /** Stores the value in the browser. Its encoded length must not exceed {@link #MAX_CHARS}. */
     public void write(T value, long expiresAtMillis, HttpServletRequest request, HttpServletResponse response) {
         replace(encode(value, expiresAtMillis), request, response);
     }
@@ -65,7 +65,7 @@ public final class EncryptedCookie<T> {
         }
     }
 
-    /** Returns the value, or empty if it is missing, has expired or was not written by an admin of this cluster. */
+    /** Returns the value, or empty if it is missing, has expired or was not encrypted with this cluster's secret. */
     public Optional<T> read(HttpServletRequest request) {
         StringBuilder text = new StringBuilder();
         for (int part = 0; part < MAX_PARTS; part++) {
@@ -88,7 +88,7 @@ public final class EncryptedCookie<T> {
         return part == 0 ? name : name + "-" + part;
     }
 
-    /** Creates an HttpOnly cookie for all of the admin's paths. An empty value deletes the cookie. */
+    /** Creates an HttpOnly cookie for the whole application. An empty value deletes the cookie. */
     public static Cookie newCookie(String name, String value, HttpServletRequest request) {
         Cookie cookie = new Cookie(name, value);
         cookie.setPath(request.getContextPath().isEmpty() ? "/" : request.getContextPath());

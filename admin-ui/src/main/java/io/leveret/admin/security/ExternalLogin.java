@@ -3,9 +3,9 @@ package io.leveret.admin.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The browser-side state of an LDAP, HTTP or OAuth 2 login. It carries no permissions:
- * {@link ExternalLoginManager#currentUser} fetches those from a node on every request. The identity and stamp are as in
- * {@link SignedInUser}, and {@code sso} is null for a password login.
+ * The state of an LDAP, HTTP or OAuth 2 login, stored in a cookie. It carries no permissions, which
+ * {@link ExternalLoginManager#currentUser} fetches from a node on every request. {@code identity} and {@code stamp} are
+ * described in {@link SignedInUser}, and {@code sso} is null for a password login.
  */
 public record ExternalLogin(
         String identity,
@@ -15,8 +15,8 @@ public record ExternalLogin(
         @Nullable Sso sso) {
 
     /**
-     * The session at the identity provider, which the ID token identifies at logout. A token is null if it was not
-     * issued, or did not fit in the cookies.
+     * The tokens of a single sign-on session. The ID token is needed for logout at the identity provider. A token is
+     * null if it was not issued, or did not fit in the cookies.
      */
     public record Sso(
             @Nullable String refreshToken, @Nullable String idToken, long renewAtMillis) {

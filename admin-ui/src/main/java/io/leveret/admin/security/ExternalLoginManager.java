@@ -103,9 +103,9 @@ public class ExternalLoginManager {
     }
 
     /**
-     * Returns the user with up-to-date permissions, or empty if the login is revoked or expired by the node's clock.
+     * Returns the user with up-to-date permissions, or empty if the node reports the login as revoked or expired.
      *
-     * @throws ProviderException if the token has expired and the provider is down. The login resumes on recovery.
+     * @throws ProviderException if the token has expired and cannot be renewed until the identity provider is back
      */
     public Optional<AuthenticatedUser> currentUser(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
@@ -129,8 +129,8 @@ public class ExternalLoginManager {
         try {
             user = authenticate(LoginKind.TOKEN, tokens.accessToken(), request);
         } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException e) {
-            // Save the new refresh token, as the old one may be revoked. Do so only on failure, because a response can
-            // hold just one set of these cookies.
+            // Save the new refresh token, because the old one may now be revoked. The success path saves it below, and
+            // a response must not set these cookies twice.
             store.save(
                     fitToCookies(
                             login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
@@ -142,7 +142,7 @@ public class ExternalLoginManager {
             user.ifPresent(renewed -> store.save(createLogin(renewed, tokens, login.untilMillis()), request, response));
             return user;
         } catch (LoginFailedException e) {
-            // The next login attempt fails for the same reason, and displays it.
+            // Treat the user as logged out. The next login fails in the same way, and shows the error.
             return Optional.empty();
         }
     }

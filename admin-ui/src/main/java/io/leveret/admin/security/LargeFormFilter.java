@@ -51,13 +51,13 @@ final class LargeFormFilter extends OncePerRequestFilter {
         }
     }
 
-    /** Also checks the login cookie, because the session may be on another admin. */
+    /** Whether the user has a session or a login cookie. The session may be on another admin instance. */
     private boolean isLoggedIn(HttpServletRequest request, HttpServletResponse response) {
         return SecurityContextHolder.getContext().getAuthentication() != null
                 || loginCookie.autoLogin(request, response) != null;
     }
 
-    /** Writes the response directly, because an error page might read the form. */
+    /** Writes the error response directly, because rendering an error page might read the oversized form. */
     private static void refuse(HttpServletResponse response, int status, String reason) throws IOException {
         response.setStatus(status);
         response.setContentType(MediaType.TEXT_PLAIN_VALUE);

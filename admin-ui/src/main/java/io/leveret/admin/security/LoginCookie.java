@@ -17,9 +17,9 @@ import org.springframework.security.core.userdetails.UsernameNotFoundException;
 import org.springframework.security.web.authentication.rememberme.TokenBasedRememberMeServices;
 
 /**
- * Makes an internal user's login valid on every admin behind a load balancer. An admin that has no session for the
- * browser creates one from this cookie, which holds the user name and an expiry time. It is signed with the cluster
- * secret and the user's stamp, so changing the password or tags invalidates it.
+ * Makes an internal user's login valid on every admin instance behind a load balancer. An instance without a session
+ * for the browser creates one from this cookie, which holds the user name and an expiry time. The signature covers the
+ * cluster secret and {@link SignedInUser#stamp}, so changing the password or tags invalidates it.
  */
 final class LoginCookie extends TokenBasedRememberMeServices {
     static final Duration VALIDITY = Duration.ofHours(8);
@@ -47,23 +47,23 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         try {
             return super.autoLogin(request, response);
         } catch (BrokerUnavailableException e) {
-            // The login form explains the outage. Keep the cookie, which works again once a node responds.
+            // The cluster is unreachable, which the login page reports. Keep the cookie for when it is back.
             return null;
         }
     }
 
-    /** Removes an internal user's login cookie, and the session cookie too, as the session may be on another admin. */
+    /** Removes the login cookie, and also the session cookie, as a session on another instance cannot be ended. */
     static void clear(HttpServletRequest request, HttpServletResponse response) {
         response.addCookie(EncryptedCookie.newCookie(NAME, "", request));
         ServletContext context = request.getServletContext();
         Cookie session =
                 EncryptedCookie.newCookie(context.getSessionCookieConfig().getName(), "", request);
-        // Tomcat set this cookie without any path prefix that a proxy has stripped.
+        // Use the path with which Tomcat set the cookie, which lacks any prefix that a proxy strips.
         session.setPath(context.getContextPath().isEmpty() ? "/" : context.getContextPath());
         response.addCookie(session);
     }
 
-    /** Never stores an external user's name, which would be mistaken for the internal user of that name. */
+    /** Sets the cookie for internal users only. An external user could be mistaken for an internal namesake. */
     @Override
     public void onLoginSuccess(HttpServletRequest request, HttpServletResponse response, Authentication login) {
         if (login.getPrincipal() instanceof SignedInUser) {
@@ -93,7 +93,7 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         return new RememberMeAuthenticationToken(getKey(), ((Account) account).user, List.of());
     }
 
-    /** Adapts a user to Spring Security, with the stamp in place of the password. */
+    /** Adapts a user to Spring Security, with {@link SignedInUser#stamp} in place of the password. */
     private static final class Account extends User {
         private final SignedInUser user;
 

@@ -14,8 +14,8 @@ import org.springframework.security.web.context.HttpSessionSecurityContextReposi
 import org.springframework.stereotype.Component;
 
 /**
- * Stores an internal user's login in the session, and an {@link ExternalLogin} only in a cookie, so that every admin
- * sees its renewal or logout immediately. A browser has a single login: saving one kind removes the other.
+ * Stores an internal user's login in the session, and an {@link ExternalLogin} only in a cookie, so that all admin
+ * instances see a renewal or logout immediately. A browser has one login: saving either kind removes the other.
  */
 @Component
 class LoginStore extends HttpSessionSecurityContextRepository {

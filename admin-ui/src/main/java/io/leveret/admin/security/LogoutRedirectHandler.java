@@ -43,7 +43,7 @@ class LogoutRedirectHandler implements LogoutSuccessHandler {
         }
     }
 
-    /** Browsers apply {@code form-action 'self'} to every redirect after a form, but not to a refresh. */
+    /** Redirects with a Refresh header, because the CSP's {@code form-action 'self'} would block an HTTP redirect. */
     private static void redirectByRefresh(String url, HttpServletResponse response) throws IOException {
         response.setHeader("Refresh", "0; url=" + url);
         response.setContentType(MediaType.TEXT_HTML_VALUE);

@@ -12,11 +12,11 @@ public final class RequestBodyLimiter {
     /** A body up to this size needs no reservation. A login form is far smaller. */
     public static final int SMALL_BODY_BYTES = 16 << 10;
 
-    /** A body is held as bytes, text, parsed values and the request to a node, partly in buffers that double. */
+    /** Estimated number of copies of a body in memory: as bytes, as text, parsed, and as the request to a node. */
     private static final int COPY_FACTOR = 8;
     /** Ratio of parsed size to text size for JSON that consists of many small values. */
     private static final int PARSE_FACTOR = 30;
-    /** Upper bound for the parsed values, whose number per body is limited. */
+    /** Maximum memory needed for a parsed body, given the limit on the number of JSON values. */
     private static final long MAX_PARSED_BYTES = 100 << 20;
 
     private static final int KIB = 1024;
@@ -26,7 +26,7 @@ public final class RequestBodyLimiter {
     private final int totalKib;
     private final Semaphore freeKib;
 
-    /** @param acquireTimeout how long a request waits for memory to be released */
+    /** Creates a limiter. A request waits up to {@code acquireTimeout} for other requests to release memory. */
     public RequestBodyLimiter(long heapBytes, Duration acquireTimeout) {
         this.heapBytes = heapBytes;
         this.acquireTimeout = acquireTimeout;

@@ -19,7 +19,7 @@ class RequestCaller implements Caller {
 
     @Override
     public String identity() {
-        // A form's flash attributes are read before a node has validated the login.
+        // Flash attributes are loaded before a node has validated an external login, so use the cookie's identity.
         return principal() instanceof ExternalLogin login ? login.identity() : userAttribute(SignedInUser::identity);
     }
 

@@ -17,7 +17,7 @@ public final class SavedRequestCookie {
     /** Longer URLs would not fit in a cookie. */
     private static final int MAX_URL_CHARS = 2_000;
 
-    /** Matches the scheme, host and all following slashes, because a leading "//" would lead to another host. */
+    /** Matches a URL's scheme, host and leading slashes. A path starting with "//" would be an open redirect. */
     private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
 
     static final RequestCache CACHE = createCache();

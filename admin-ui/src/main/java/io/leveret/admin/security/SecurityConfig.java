@@ -29,7 +29,7 @@ import org.springframework.security.web.firewall.StrictHttpFirewall;
 
 /**
  * Configures authentication: a password or token per API request (see {@code ApiAccessInterceptor}), and a login form
- * or single sign-on for the UI. The cluster checks all credentials, and the admin stores no users.
+ * or single sign-on for the UI. The cluster checks all credentials, so no users are stored here.
  */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfig {
@@ -105,7 +105,7 @@ class SecurityConfig {
         return http.build();
     }
 
-    /** Sends HSTS only if the admin terminates TLS itself, because it binds a host and its subdomains for a year. */
+    /** Sends HSTS only if this server terminates TLS itself, as it forces HTTPS on all subdomains for a year. */
     private static void configureHsts(HeadersConfigurer<HttpSecurity> headers) {
         headers.httpStrictTransportSecurity(
                 hsts -> hsts.requestMatcher(request -> request.getScheme().equals("https")));
@@ -125,7 +125,7 @@ class SecurityConfig {
         response.sendRedirect(request.getContextPath() + (lacksTag ? "/login?error=tags" : "/login?error"));
     }
 
-    /** Stores the CSRF token in a cookie, not the session, because a form may be submitted to a different admin. */
+    /** Stores the CSRF token in a cookie, not the session, because a form may be posted to another instance. */
     private static void storeCsrfTokenInCookie(CsrfConfigurer<HttpSecurity> csrf) {
         CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
         tokens.setCookieName("leveret-form");
@@ -137,7 +137,7 @@ class SecurityConfig {
         csrf.csrfTokenRepository(tokens)
                 .csrfTokenRequestHandler(handler)
                 .sessionAuthenticationStrategy((login, request, response) -> {
-                    // Keep the token when another admin resumes the login, so that open forms remain valid.
+                    // Keep the CSRF token on a remember-me login, so that open forms remain valid.
                     if (!(login instanceof RememberMeAuthenticationToken)) {
                         renewal.onAuthentication(login, request, response);
                     }

@@ -9,8 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Invalidates the oldest session when there are too many. Its user stays logged in through the {@link LoginCookie}, and
- * loses only preferences such as the selected columns. Tomcat's own limit would reject new logins instead. Thread-safe.
+ * Invalidates the oldest session when there are too many. The affected user stays logged in through the
+ * {@link LoginCookie}, and loses only preferences such as the selected columns. Tomcat's own limit would reject new
+ * logins instead. Thread-safe.
  */
 final class SessionLimiter implements HttpSessionListener {
     private final int maxSessions;

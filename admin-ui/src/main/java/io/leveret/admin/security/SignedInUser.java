@@ -25,7 +25,7 @@ public record SignedInUser(
         implements AuthenticatedPrincipal, Serializable {
     private static final String INTERNAL = "internal";
 
-    /** @param queries used to look for an internal user of the same name, where that affects access */
+    /** Converts an authenticated user. For an external user, checks whether an internal one has the same name. */
     public static SignedInUser of(AuthenticatedUser user, BrokerQueries queries) {
         AuthenticatedUser.External external = user.external();
         boolean hasNameClash = external != null
@@ -60,7 +60,7 @@ public record SignedInUser(
         return external == null || external.backend().endsWith(INTERNAL);
     }
 
-    /** Whether connections and limits under the given name belong to this user. They do not record their backend. */
+    /** Whether connections and limits of the given user name belong to this user, and not possibly to a namesake. */
     public boolean owns(String user) {
         return name.equals(user) && !hasNameClash;
     }

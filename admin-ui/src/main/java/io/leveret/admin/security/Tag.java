@@ -6,9 +6,9 @@ import java.util.List;
 public enum Tag {
     /** May see and change objects in vhosts where the user has a permission. */
     MANAGEMENT("management"),
-    /** May also set policies and parameters in those vhosts. */
+    /** Like management, and may also set policies and parameters in the user's vhosts. */
     POLICYMAKER("policymaker"),
-    /** May also see nodes, all connections and all vhosts. */
+    /** Like management, and may also see nodes, all connections and all vhosts. */
     MONITORING("monitoring"),
     /** May do everything. */
     ADMINISTRATOR("administrator");

@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Shovels: the shovels with their states, and a form to add or edit one. */
+/** The Admin &gt; Shovels page, which lists the shovels with their states, and has a form to add or edit one. */
 @Page
 class ShovelPages {
     private static final String PAUSED = "paused";

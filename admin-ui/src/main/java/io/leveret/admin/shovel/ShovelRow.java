@@ -51,7 +51,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
         return shovel.movedAt() == null ? count : count + ", the last at " + shovel.movedAt();
     }
 
-    /** Describes a replication link's lag, such as {@code 12 messages and 3 seconds behind}. Null for other shovels. */
+    /** Formats the lag of cross-cluster replication, such as "12 messages behind". Null for ordinary shovels. */
     public @Nullable String lag() {
         if (shovel.waiting() == null) {
             return null;

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Coalesces calls by key, and briefly caches each result or failure. Thread-safe. Bound: {@link #MAX_KEYS}. */
+/** Coalesces calls by key, and briefly caches up to {@link #MAX_KEYS} results or failures. Thread-safe. */
 final class CallCoalescer<T> {
     private static final int MAX_KEYS = 500;
 
-    /** How long a failure is cached. Measured from the end of the call, which may have run into a timeout. */
+    /** How long a failure is cached, counted from the end of the call because a timeout may take longer than this. */
     private static final Duration FAILURE_TTL = Duration.ofSeconds(5);
 
     private final Duration ttl;
@@ -21,7 +21,7 @@ final class CallCoalescer<T> {
 
     private record Call<T>(long expiresAtMillis, CompletableFuture<T> result) {}
 
-    /** @param ttl how long a result is cached, measured from the start of its call */
+    /** Creates a coalescer that caches each result for {@code ttl}, counted from the start of the call. */
     CallCoalescer(Duration ttl, Clock clock) {
         this.ttl = ttl;
         this.clock = clock;

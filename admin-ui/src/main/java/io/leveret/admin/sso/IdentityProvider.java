@@ -50,7 +50,7 @@ record IdentityProvider(
                 .clientAuthenticationMethod(
                         authMethod(settings, document.path("token_endpoint_auth_methods_supported")))
                 .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
-                // A placeholder, replaced per request, because only the request shows the admin's external URL.
+                // A placeholder. The real URI depends on the request's host, and is set for each login.
                 .redirectUri("{baseUrl}")
                 .scope(scopes)
                 .issuerUri(requireUrl(document, "issuer", url))
@@ -92,15 +92,15 @@ record IdentityProvider(
         }
     }
 
-    /** Whether this is Entra ID's v2 endpoint, which rejects the {@code resource} parameter on its own error page. */
+    /** Whether the provider is Microsoft Entra ID (v2), which rejects logins with a {@code resource} parameter. */
     boolean isEntra() {
         return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
     }
 
     /**
-     * Returns the HTTP client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page
-     * application, whose requests need an Origin header, taken from any external URL of the admin. Other providers do
-     * not get the header, because they would check it against a possibly empty allow list.
+     * Returns the HTTP client for the token endpoint. Entra ID requires an Origin header from a public client that is
+     * registered as a single-page application, as for RabbitMQ's UI. The header is derived from {@code adminUrl}. Other
+     * providers do not get it, because they would check it against a possibly empty allow list.
      */
     RestClient tokenClient(String adminUrl) {
         boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
@@ -111,7 +111,7 @@ record IdentityProvider(
                 : http;
     }
 
-    /** Returns a decoder that fetches the keys for every token. Logins are rare, and new keys apply immediately. */
+    /** Returns an ID token decoder. It does not cache keys, as logins are rare and rotated keys must work. */
     JwtDecoder idTokenDecoder() {
         NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(fetchKeys()))
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))

@@ -39,19 +39,19 @@ import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Implements the authorization code flow with PKCE, token renewal and logout. It has no per-login state, so a step may
- * run on any admin. Connects lazily, and reports failures as {@link ProviderException}. Thread-safe.
+ * Implements the authorization code flow with PKCE, token renewal and logout. It has no per-login state, so each step
+ * may run on a different admin instance. Connects lazily, and throws {@link ProviderException}. Thread-safe.
  */
 public final class OidcClient {
     private static final Logger LOG = LoggerFactory.getLogger(OidcClient.class);
 
-    /** Short, so that the login page can report that the provider is down. */
+    /** How long the discovery document is cached. Kept short, so that a provider outage is noticed at login. */
     private static final Duration DISCOVERY_TTL = Duration.ofSeconds(15);
 
-    /** Long enough to cover requests that a browser sent before it received the renewed cookie. */
+    /** How long renewed tokens are cached, for requests that the browser sent before it got the new cookie. */
     private static final Duration RENEWAL_TTL = Duration.ofSeconds(30);
 
-    /** Anyone can start a login or submit a fake code, so a slow provider could exhaust the request threads. */
+    /** Limits unauthenticated requests that wait for the provider, so that they cannot use up all server threads. */
     private static final int MAX_CONCURRENT_LOGINS = 20;
 
     private final Semaphore loginPermits = new Semaphore(MAX_CONCURRENT_LOGINS);
@@ -170,7 +170,7 @@ public final class OidcClient {
      * Returns new tokens without an ID token, or empty if the provider refuses. Requests for the same login share one
      * result, because a provider may revoke a refresh token that is used twice.
      *
-     * @param loginKey a key for the login, which changes with each renewal
+     * @param loginKey identifies the login; must change with each renewal
      * @throws ProviderException if the provider is unavailable, in which case the refresh token may still be valid
      */
     public Optional<Tokens> renew(String loginKey, String refreshToken, String adminUrl) {

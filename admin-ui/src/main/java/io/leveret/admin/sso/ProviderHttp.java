@@ -33,7 +33,7 @@ final class ProviderHttp {
 
     private ProviderHttp() {}
 
-    /** @param caFile the path of a PEM file with CA certificates, or empty for the default trust store */
+    /** Creates the client. {@code caFile} is a PEM file with CA certificates, or empty for the default trust store. */
     static RestClient client(String caFile) {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
@@ -71,7 +71,7 @@ final class ProviderHttp {
         }
     }
 
-    /** Accepts 400 and 401, which carry OAuth 2 errors, and 403, with which some providers refuse a grant. */
+    /** Sends a request and buffers the response. 400, 401 and 403 are passed on, as they may carry OAuth 2 errors. */
     private static ClientHttpResponse send(HttpRequest request, byte[] body, ClientHttpRequestExecution execution) {
         try (ClientHttpResponse response = execution.execute(request, body)) {
             int status = response.getStatusCode().value();

@@ -5,8 +5,8 @@ import java.net.URISyntaxException;
 import java.util.List;
 
 /**
- * The admin's OpenID Connect client settings. Unset values are empty. {@code metadataUrl} overrides the standard
- * discovery path, and {@code caFile} (PEM) overrides Java's trust store.
+ * The OpenID Connect client settings. Unset values are empty. {@code metadataUrl} overrides the standard discovery
+ * path, and {@code caFile} (PEM) overrides Java's trust store.
  *
  * @param resourceServerId the audience that the nodes expect
  */

@@ -56,7 +56,7 @@ final class LayeredLayout {
         }
     }
 
-    /** The route of an edge: its slots from left to right, including both vertices. */
+    /** The route of an edge through the layout: the space it occupies in each column, including its two vertices. */
     record Track(int index, List<Slot> slots, boolean isBackwards) {
         Slot last() {
             return slots.get(slots.size() - 1);
@@ -98,7 +98,7 @@ final class LayeredLayout {
         return vertices.get(index);
     }
 
-    /** Returns the tracks in the same order as the arcs. */
+    /** Returns the routes of the edges, in the order in which the edges were passed to the constructor. */
     List<Track> tracks() {
         return tracks;
     }
@@ -176,7 +176,7 @@ final class LayeredLayout {
         tracks.add(track);
     }
 
-    /** Places each slot as close to its desired position as the slots above it allow. */
+    /** Positions a column's slots from top to bottom, each as close to its desired position as fits. */
     private static void stack(List<Slot> column, ToIntFunction<Slot> desiredMiddle) {
         int nextTop = GAP;
         for (Slot slot : column) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a topology to SVG shapes with pixel coordinates. Deterministic. */
+/** Converts a graph of exchanges, bindings and queues to SVG shapes with pixel coordinates. Deterministic. */
 public final class TopologyDiagram {
     private static final int BOX_WIDTH = 204;
     private static final int CURVE_WIDTH = 44;
@@ -19,12 +19,12 @@ public final class TopologyDiagram {
     /** Vertical offset of a backward edge from the edges that leave the same box. */
     private static final int BACK_EDGE_OFFSET = 12;
 
-    /** Number of monospaced character cells that fit in a box and on an edge. */
+    /** Maximum width of a name in a box, and of an edge label, in monospaced characters. */
     private static final int NAME_CELLS = 25;
 
     private static final int LABEL_CELLS = 17;
 
-    /** Most code points from this one upwards are two cells wide. */
+    /** Most code points from this one upwards (CJK and emoji) are twice as wide as Latin letters. */
     private static final int FIRST_WIDE_CODE_POINT = 0x2E80;
 
     /** The text of a box: an exchange, a queue, or a count of omitted vertices. */
@@ -47,7 +47,7 @@ public final class TopologyDiagram {
         }
     }
 
-    /** An edge. Its label ends at the given point. */
+    /** An edge, drawn as an SVG path. Its label is right-aligned at {@code x} and {@code y}. */
     public record Line(String css, String path, String label, int x, int y) {
         public String shortLabel() {
             return abbreviate(label, LABEL_CELLS);
@@ -64,7 +64,7 @@ public final class TopologyDiagram {
     private final List<Row> rows = new ArrayList<>();
     private final LayeredLayout layout;
 
-    /** @param isFocused whether the diagram is centred on a single vertex that the user selected */
+    /** Lays out the diagram. {@code isFocused} means that it is centred on an exchange or queue the user chose. */
     TopologyDiagram(String vhost, Topology topology, boolean isFocused) {
         List<VertexLabel> labels = topology.vertices().stream()
                 .map(vertex -> new VertexLabel(vhost, vertex))

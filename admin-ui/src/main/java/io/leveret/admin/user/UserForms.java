@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The initial values of the forms on the Users page, from the user being edited. The name is empty if none is. */
+/** The initial form values on the Users page, taken from the user being edited. {@code name} is empty if none is. */
 public record UserForms(String name, List<String> tags, PermissionView permission, TopicPermissionView topic) {
     private static final List<String> KNOWN_TAGS =
             Stream.of(Tag.values()).map(Tag::word).toList();
 
     private static final String MATCH_ALL = ".*";
 
-    /** @param query {@code in} and {@code exchange} select one of the user's permissions; the default is the first */
+    /** Fills the forms. The query parameters {@code in} (the vhost) and {@code exchange} select the permission. */
     static UserForms of(
             @Nullable UserView user,
             List<PermissionView> permissions,

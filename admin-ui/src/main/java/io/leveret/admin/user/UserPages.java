@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Users: tags, passwords, permissions per virtual host. */
+/** The Admin &gt; Users page, which manages users with their tags, passwords and permissions. */
 @Page
 class UserPages {
     private final BrokerQueries queries;
@@ -129,7 +129,10 @@ class UserPages {
         return password.isEmpty() ? message + " The user has no password, and cannot log in with one." : message;
     }
 
-    /** Only a form that showed the user's tags can remove one. Keeps the order, as reordering ends sessions. */
+    /**
+     * Merges the submitted tags with the existing ones. Tags are removed only if the form displayed them. Their order
+     * is preserved, because any change to the tag list logs the user out.
+     */
     private static List<String> mergeTags(
             @Nullable UserView existing, Map<String, String> fields, List<String> checked) {
         List<String> retained = new ArrayList<>(existing == null ? List.of() : existing.tags());

@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Tracing: toggles a vhost's firehose, and collects the traced messages in a queue that can be tailed. */
+/** The Admin &gt; Tracing page, which toggles a vhost's firehose and collects the traced messages in a queue. */
 @Page
 @RequiresTag(Tag.ADMINISTRATOR)
 class TracingPages {
@@ -35,8 +35,8 @@ class TracingPages {
     private static final String REDIRECT = "redirect:/tracing";
 
     /**
-     * The limits prevent a trace that is left on from filling a node. The queue dead-letters to itself, which drops the
-     * messages. Otherwise a catch-all policy would mix them with real dead letters.
+     * The queue that collects traced messages. Its limits keep tracing from filling a node. It dead-letters to itself,
+     * which drops the overflow, so that no policy can route traces to a real dead-letter exchange.
      */
     private static final QueueDeclaration QUEUE_DECLARATION = new QueueDeclaration(
             false,

@@ -72,7 +72,7 @@ class VhostApi {
         return ApiResponses.of(commands.apply(VhostMutations.delete(vhost)));
     }
 
-    /** A no-op for a running node, because every vhost runs on every node. */
+    /** Exists for RabbitMQ compatibility. Only checks that the node is up, as every vhost runs on every node. */
     @PostMapping("/vhosts/{vhost}/start/{node}")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {

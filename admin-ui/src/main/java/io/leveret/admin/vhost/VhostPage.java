@@ -53,13 +53,13 @@ class VhostPage {
         return "vhost/page";
     }
 
-    /** Takes the name as a query parameter, for names that cannot appear in a path. */
+    /** Serves the vhost page by query parameter, for vhost names that cannot appear in a URL path. */
     @GetMapping("/vhost")
     String vhostByQuery(@RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         return vhost(name, frame, model);
     }
 
-    /** Includes limits that are not set, because their rows still show the current usage. */
+    /** Returns a row for every kind of limit. Limits that are not set are included, to show the current usage. */
     private List<LimitRow> limits(String vhost) {
         Map<String, Integer> configured = new HashMap<>();
         queries.list(ControlPath.of("vhost-limits", vhost), VhostLimitsView.class)

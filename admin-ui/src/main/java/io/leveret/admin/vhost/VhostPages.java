@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Virtual hosts. */
+/** The Admin &gt; Virtual hosts page, which lists, creates and deletes vhosts. */
 @Page
 class VhostPages {
     private final BrokerQueries queries;

@@ -9,12 +9,13 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Applies the client address and scheme reported by a reverse proxy. The address determines who is a loopback user, so
- * only {@link TrustedProxies} may set it. Anyone may set the scheme, which only marks the sender's cookies as secure.
- * Tomcat's valve uses one proxy list for both, and a filter would not affect the session cookie. Thread-safe.
+ * Applies the client address and scheme reported by a reverse proxy. Only {@link TrustedProxies} may set the address,
+ * because some users may log in only from localhost. Anyone may set the scheme, which only marks the sender's cookies
+ * as secure. Tomcat's RemoteIpValve uses one proxy list for both, and a servlet filter would not affect the session
+ * cookie. Thread-safe.
  */
 final class ForwardedHeaderValve extends ValveBase {
-    /** The first entry of either header comes from the proxy closest to the browser. */
+    /** Matches "https" as the first value of X-Forwarded-Proto, which the proxy closest to the browser added. */
     private static final Pattern PROTO = Pattern.compile("(?i)https *(,|$)");
 
     private static final Pattern FORWARDED = Pattern.compile("(?i)[^,]*\\bproto=\"?https\\b");

@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.thymeleaf.TemplateEngine;
 
-/** Serves the admin under a path prefix, which is configured, or stripped by a proxy and reported in a header. */
+/** Serves the UI and API under a path prefix, which is configured or taken from the X-Forwarded-Prefix header. */
 @Configuration(proxyBeanMethods = false)
 public class PathPrefix {
     /** Matches a valid prefix, which needs no escaping in URLs or HTML. */
@@ -74,8 +74,8 @@ public class PathPrefix {
     }
 
     /**
-     * Handles X-Forwarded-Prefix only. Spring's filter also trusts X-Forwarded-For, with which anyone could pose as a
-     * loopback user.
+     * Creates a filter for X-Forwarded-Prefix. Spring's ForwardedHeaderFilter is not used, because it also trusts
+     * X-Forwarded-For, with which anyone could pose as a client on localhost.
      */
     @Bean
     FilterRegistrationBean<Filter> forwardedPrefix() {

@@ -16,8 +16,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Extends Tomcat's HTTP/1.1 protocol to send a reason phrase in the status line: {@code 204 No Content}. Scripts and
- * RabbitMQ's Go clients compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat
- * lacks that field, the admin logs a warning and omits the phrases, and {@code ReasonPhraseProtocolTest} fails.
+ * RabbitMQ's Go clients rely on it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat
+ * lacks that field, a warning is logged, the phrases are omitted, and {@code ReasonPhraseProtocolTest} fails.
  */
 public final class ReasonPhraseProtocol extends AnyHostName {
     private static final String LINE_END = "\r\n";

@@ -9,12 +9,12 @@ public final class TrustedProxies {
     /** Placeholder for a client whose proxy reported no valid address. It does not count as loopback. */
     static final String UNKNOWN = "0.0.0.0";
 
-    /** Some proxies add the client's port. */
+    /** Matches an IPv4 or IPv6 address with a port, which some proxies add in X-Forwarded-For. */
     private static final Pattern WITH_PORT = Pattern.compile("([0-9.]+):[0-9]+|\\[([^]]+)](?::[0-9]+)?");
 
     private final Networks networks;
 
-    /** @param list the proxies, in the format of {@link Networks} */
+    /** Parses a list of proxy addresses in the format of {@link Networks}. */
     public TrustedProxies(String list) {
         networks = new Networks(list);
     }
@@ -35,7 +35,7 @@ public final class TrustedProxies {
         return client;
     }
 
-    /** Ignores the zone id that follows a percent sign in link-local addresses. */
+    /** Whether the address is a trusted proxy's. An IPv6 zone id, such as "%eth0", is ignored. */
     private boolean isTrusted(String address) {
         return Networks.address(address.replaceFirst("%.*", ""))
                 .filter(networks::contains)

@@ -50,11 +50,11 @@ class WebConfiguration {
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */
     @Bean
     FilterRegistrationBean<UrlHandlerFilter> trailingSlashes() {
-        // The handler's own pattern would have to include the path prefix.
+        // Restrict the filter by servlet URL pattern, which, unlike the handler's pattern, ignores the path prefix.
         FilterRegistrationBean<UrlHandlerFilter> filter = new FilterRegistrationBean<>(
                 UrlHandlerFilter.trailingSlashHandler("/**").wrapRequest().build());
         filter.addUrlPatterns("/api/*");
-        filter.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after PathPrefix
+        filter.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after the filter of PathPrefix
         return filter;
     }
 

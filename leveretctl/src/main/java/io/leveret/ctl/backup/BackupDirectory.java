@@ -33,13 +33,13 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads and writes a backup: see docs/operating/backup.md. The checksum file is written last, and completes it. */
+/** Reads and writes a backup: see docs/operating/backup.md. A backup is complete once its checksum file exists. */
 public final class BackupDirectory {
     public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
     private static final String CHECKSUM_FILE = "SHA256SUMS";
     private static final String CHECKSUM_SEPARATOR = "  ";
-    /** Format 1 is identical, except that it has no delayed messages and none larger than 32 MiB. */
+    /** Version of the backup format. Version 2 added delayed messages and messages larger than 32 MiB. */
     private static final int FORMAT = 2;
 
     private final Path directory;
@@ -133,7 +133,7 @@ public final class BackupDirectory {
     }
 
     private void fsync(Path directory) throws IOException {
-        // Windows cannot open a directory.
+        // Skip the fsync on Windows, where a directory cannot be opened as a file.
         if (isPosix()) {
             try (FileChannel channel = FileChannel.open(directory)) {
                 channel.force(true);
@@ -205,7 +205,7 @@ public final class BackupDirectory {
         return ControlClient.JSON.readTree(Files.readAllBytes(directory.resolve(name)));
     }
 
-    /** Passes each page of a queue and its first message's 1-based number to the handler, until it returns false. */
+    /** Passes a queue's messages to the handler in batches, with their 1-based position, until it returns false. */
     void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> handler) throws IOException {
         try (JsonParser parser = ControlClient.JSON.parser(Files.newInputStream(directory.resolve(queue.file())))) {
             for (long first = 1; parser.nextToken() != null; ) {

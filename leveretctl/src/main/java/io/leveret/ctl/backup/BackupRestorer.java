@@ -17,11 +17,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Restores a backup into a cluster. A global parameter stores the restore id under which the queues count their
- * messages, so that an interrupted restore can be resumed.
+ * Restores a backup into a cluster. Each queue counts the messages that it has received for a restore id. That id is
+ * stored in a global parameter, so that an interrupted restore can be resumed.
  */
 public final class BackupRestorer {
-    /** A plain import would skip server-named queues. */
+    /** The import endpoint in restore mode, which, unlike a normal import, also creates server-named queues. */
     private static final String IMPORT_PATH = "/definitions?restore=true";
 
     private static final int MAX_REDECLARATIONS = 3;
@@ -40,7 +40,7 @@ public final class BackupRestorer {
 
     public void run() throws IOException {
         JsonNode previousRun = loadPreviousRun();
-        // Limit the id to 53 bits, which every JSON parser preserves.
+        // Limit the id to 53 bits, so that it survives JSON parsers that use doubles.
         long id = previousRun.path("id").asLong(new SecureRandom().nextLong(1L << 53));
         // Release 0.3.0 stored the number of finished queues instead of an id.
         int finishedQueues = previousRun.path("queues").asInt(0);
@@ -63,7 +63,7 @@ public final class BackupRestorer {
                 call.printInfo(queue.report());
             }
         }
-        // Check again: a restart may have lost a non-durable queue. Temporary queues are not redeclared.
+        // Verify each queue again, since a node restart may have lost it. Temporary queues are not redeclared.
         for (QueueRestorer queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
                 restoreQueue(queue, definitions);
@@ -81,7 +81,7 @@ public final class BackupRestorer {
         call.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
 
-    /** Restores a queue, and redeclares it if necessary, because it may expire while earlier ones are restored. */
+    /** Restores a queue's messages. Redeclares the queue if it has expired while other queues were restored. */
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
         queue.sendMissing(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
@@ -106,7 +106,7 @@ public final class BackupRestorer {
         return List.of(object.path("vhost").asString(""), object.path(field).asString(""));
     }
 
-    /** Returns the definitions without bridges, and without the other queues and their bindings. */
+    /** Returns the definitions without shovels and federation, and with only the given queue and its bindings. */
     private static JsonNode withOnlyQueue(SavedQueue queue, JsonNode definitions) {
         ObjectNode filtered = withoutBridges(definitions);
         Map.of("queues", "name", "bindings", "destination")

@@ -19,7 +19,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     private long count;
     private boolean isQueueDeleted;
 
-    /** @param advice what an operator should do after a failure */
+    /** Creates an iterator. {@code advice} is appended to error messages, to tell the operator what to do. */
     public MessagePageIterator(Invocation call, String vhost, String name, String advice) {
         this.queue = new QueueBackupClient(call, vhost, name);
         this.advice = advice;
@@ -37,7 +37,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return !page.isEmpty();
     }
 
-    /** Appends the remaining parts of the response's large message. Returns false if it has left the queue. */
+    /** Fetches the remaining chunks of a large message. Returns false if the message has since left the queue. */
     private boolean fetchRemainingParts(JsonNode response) {
         ObjectNode message = (ObjectNode) response.path("messages").path(0);
         long size = message.remove("part").path("size").asLong(0);
@@ -53,7 +53,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return true;
     }
 
-    /** A large message is alone on its page, so the next page's cursor is its id. */
+    /** Returns the id of a large message. It fills a whole page, so its id is the cursor for the next page. */
     private static JsonNode idOf(JsonNode response) {
         return response.path("next").path("after");
     }

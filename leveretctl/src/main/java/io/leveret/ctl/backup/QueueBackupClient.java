@@ -28,7 +28,7 @@ final class QueueBackupClient {
         this.name = name;
     }
 
-    /** Posts to the action's path, and retries while the queue has no leader or an alarm is active. */
+    /** Sends a backup or restore request, and retries while the queue has no leader or an alarm is active. */
     Response send(String action, Object body) {
         return Await.retry(
                 Await.timeoutSeconds(call, RETRY_TIMEOUT_SECONDS),
@@ -47,7 +47,7 @@ final class QueueBackupClient {
         return value.isMissingNode() ? "truncated response from the node" : "";
     }
 
-    /** Prints progress periodically for a long queue. */
+    /** Prints the number of messages processed so far, at most once every ten seconds. */
     void reportProgress(long messages) {
         if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
             lastProgressNanos = System.nanoTime();

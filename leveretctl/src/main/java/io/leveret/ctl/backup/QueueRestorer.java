@@ -10,11 +10,11 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Restores one queue's messages. The queue counts them and skips duplicates, so the CLI keeps no state. */
+/** Restores one queue's messages. The broker tracks the progress and skips duplicates, so retries are safe. */
 final class QueueRestorer {
-    /** A chunk is 1 MiB, and a request is limited to 64 MiB. */
+    /** Maximum number of 1 MiB body chunks per request, well within the request size limit of 64 MiB. */
     private static final int MAX_CHUNKS = 16;
-    /** Limits passes without progress, which happen when a new leader lacks the last page or part of a message. */
+    /** Maximum number of passes over the file without progress. A leader failover can lose the last batch sent. */
     private static final int MAX_IDLE_PASSES = 3;
 
     private final QueueBackupClient queue;
@@ -26,7 +26,7 @@ final class QueueRestorer {
     private String error = "";
     private boolean isMissing;
 
-    /** @param isTemporary whether the queue is auto-delete or has an expiry */
+    /** Creates a restorer. {@code isTemporary} means that the queue is auto-delete or has an expiry. */
     QueueRestorer(Invocation call, SavedQueue saved, long restoreId, boolean isTemporary) {
         this.isTemporary = isTemporary;
         this.queue = new QueueBackupClient(call, saved.vhost(), saved.name());
@@ -34,7 +34,7 @@ final class QueueRestorer {
         this.restoreId = restoreId;
     }
 
-    /** Returns the reason why a first run must not restore this queue, or an empty string if it may. */
+    /** Checks that the queue is absent or empty before a new restore. Returns the problem, or an empty string. */
     String checkPreconditions() {
         if (send(1, List.of())) {
             return queueLength > 0 ? "it already has messages, and must be absent or empty" : "";
@@ -64,7 +64,7 @@ final class QueueRestorer {
         return isTemporary;
     }
 
-    /** Whether the queue has expired or been auto-deleted, so that it would not have kept the messages anyway. */
+    /** Whether the queue has expired or been auto-deleted, which does not count as a failure of the restore. */
     boolean isAutoDeleted() {
         return isMissing && isTemporary;
     }
@@ -73,7 +73,7 @@ final class QueueRestorer {
         return isAutoDeleted() || (error.isEmpty() && restored == saved.messages());
     }
 
-    /** Sends a page if necessary, and returns whether the queue now has all messages up to its end. */
+    /** Sends a batch of messages unless it is already restored. Returns whether the queue now has the whole batch. */
     private boolean sendPage(long first, JsonNode page) {
         long last = first + page.size() - 1;
         if (restored < last) {

@@ -31,7 +31,7 @@ public final class ControlClient {
     private final NamesToEscape namesToEscape;
     private @Nullable SignedClient signedClient;
 
-    /** The secret is read on the first request, because some commands need no node. A timeout of 0 means no limit. */
+    /** Creates a client. The secret is read lazily, as some commands send no request. A timeout of 0 is infinite. */
     public ControlClient(
             NodeAddress address,
             Supplier<String> secret,
@@ -124,12 +124,12 @@ public final class ControlClient {
         return requireOk(request("GET", path, null)).body();
     }
 
-    /** @param body a tree, a map or a list, which is sent as JSON */
+    /** Sends a request and returns the response. {@code body} is a JSON tree, map or list, or null for none. */
     public Response request(String method, String path, @Nullable Object body) {
         return request(method, path, body, "");
     }
 
-    /** @param reason sent to the clients whose connections the request closes; may be empty */
+    /** Sends a request. If it closes connections, their clients receive {@code reason}, which may be empty. */
     public Response request(String method, String path, @Nullable Object body, String reason) {
         byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
         Response response;
@@ -161,7 +161,7 @@ public final class ControlClient {
         if (!response.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, response.reason());
         }
-        // Scripts match the first line, which is all that rabbitmqctl prints.
+        // Keep "not_found" on its own line, because rabbitmqctl prints only that, and scripts match it.
         throw CtlException.error(
                 CtlException.UNAVAILABLE,
                 "not_found\n"

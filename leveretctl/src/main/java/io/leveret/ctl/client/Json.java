@@ -24,8 +24,8 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and writes JSON like Jackson's mapper, which takes longer to build than most commands take to run, and so is
- * used only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also builds one.
+ * Reads and writes JSON without Jackson's mapper, whose startup takes longer than most commands. The mapper is used
+ * only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also creates a mapper.
  */
 public final class Json {
     private final JsonFactory factory = new JsonFactory();

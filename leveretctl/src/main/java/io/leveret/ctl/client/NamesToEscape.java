@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Collects the names in a command's arguments and responses that contain a line feed or tab, to distinguish those
- * characters from the layout of a formatted message. Thread-safe. Bound: the names in the responses.
+ * Collects object names that contain a line feed or tab, so that those characters can be escaped in output without
+ * affecting its layout. Holds only names from the arguments and responses of one command. Thread-safe.
  */
 public final class NamesToEscape {
     /** The JSON fields that hold names. Others, such as a reason or a log entry, may span several lines. */

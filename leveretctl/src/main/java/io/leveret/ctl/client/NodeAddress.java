@@ -24,7 +24,7 @@ public record NodeAddress(String node, String host, int port) {
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
 
-    /** @param nodeName the name of the node, with or without {@code @host} */
+    /** Resolves the address of a node, whose name may be given with or without {@code @host}. */
     public static NodeAddress of(String nodeName, Map<String, String> env) {
         String localNode = env.getOrDefault("LEVERET_NODE_NAME", "");
         String name = localNode.startsWith(nodeName + "@") ? localNode : nodeName;

@@ -17,7 +17,7 @@ final class NotFoundMessages {
 
     private NotFoundMessages() {}
 
-    /** @param path the encoded request path, without the {@code /control} prefix */
+    /** Names the object that was not found. {@code path} is the encoded request path without {@code /control}. */
     static String describe(String path, String reason) {
         List<String> segments = Stream.of(path.replaceFirst("\\?.*", "").split("/"))
                 .skip(1)

@@ -15,7 +15,7 @@ final class UrlTransport {
 
     private UrlTransport() {}
 
-    /** A timeout of 0 means no limit. */
+    /** Sends the request and reads the whole response. A request timeout of 0 means no limit. */
     static ControlResponse send(ControlRequest request) throws IOException {
         int timeoutMillis = (int) request.timeout().toMillis();
         HttpURLConnection conn =

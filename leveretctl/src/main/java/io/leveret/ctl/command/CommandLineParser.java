@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
  * {@code --vhost a}, {@code --vhost=a}, {@code -p a} or {@code -qpa}. A negative number is an argument. {@code --no-} before the name of a flag turns it off.
  */
 public final class CommandLineParser {
-    /** As in rabbitmqctl, every command accepts these. A verb's own option of the same name replaces one. */
+    /** The options that every command accepts, as in rabbitmqctl. A command may override them by name. */
     static final List<Option> GENERAL_OPTIONS = List.of(
             Option.flag("--help", "Displays the help of the command")
                     .withAlias("-?")
@@ -44,7 +44,7 @@ public final class CommandLineParser {
             Option.withValue(
                     "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
 
-    /** rabbitmqctl's general options that describe its installation. They are accepted, but not listed in the help. */
+    /** rabbitmqctl options that mostly concern its installation paths. Accepted and ignored, but not in the help. */
     private static final List<Option> UNLISTED_OPTIONS = List.of(
             Option.ignored("--rabbitmq-home", "<directory>"),
             Option.ignored("--data-dir", "<directory>"),
@@ -80,7 +80,7 @@ public final class CommandLineParser {
 
     /** Parses the command line of a known command. */
     public static ParsedArgs parse(Verb verb, String[] args) {
-        // An unsupported command must explain why it fails, regardless of its options.
+        // Accept any option for an unsupported command, so that the user sees why the command is unsupported.
         ParsedArgs parsed = parseWith(acceptedOptions(verb), verb.group() == Group.UNSUPPORTED, args);
         int count = parsed.positionals().size() - 1;
         checkNumber(parsed.options(), "priority");
@@ -99,7 +99,7 @@ public final class CommandLineParser {
         return new ParsedArgs(parsed.positionals().subList(1, count + 1), parsed.options());
     }
 
-    /** Returns the options listed in a verb's help, or only the general options if the verb is null. */
+    /** Returns the options listed in a command's help, or only the general options if {@code verb} is null. */
     public static List<Option> listedOptions(@Nullable Verb verb) {
         return verb == null
                 ? GENERAL_OPTIONS
@@ -107,12 +107,12 @@ public final class CommandLineParser {
                         .toList();
     }
 
-    /** Returns the general options that the verb does not override. */
+    /** Returns the general options that the command does not override. */
     static List<Option> generalOptions(Verb verb) {
         return notOverridden(GENERAL_OPTIONS, verb);
     }
 
-    /** Returns all options that the verb accepts, including unlisted ones. */
+    /** Returns all options that the command accepts, including those that its help omits. */
     public static List<Option> acceptedOptions(Verb verb) {
         return Stream.concat(listedOptions(verb).stream(), notOverridden(UNLISTED_OPTIONS, verb).stream())
                 .toList();

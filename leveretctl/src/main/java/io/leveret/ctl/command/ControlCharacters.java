@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Escapes control characters, which any client can put into a name, in octal, such as {@code \033}. Deterministic. */
+/** Escapes control characters in octal, such as {@code \033}, since any client can put them in names. Deterministic. */
 public final class ControlCharacters {
     private static final Pattern CONTROL_CHARS = Pattern.compile("\\p{Cc}");
     private static final Pattern NON_LAYOUT_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
@@ -25,7 +25,7 @@ public final class ControlCharacters {
                 .toList()) {
             escaped = escaped.replace(name, escapeCell(name));
         }
-        // DEL and higher characters may occur raw in JSON output, so their escape must be valid JSON.
+        // JSON output may contain DEL and C1 controls unescaped, so use a JSON-compatible escape for those.
         return NON_LAYOUT_CHARS
                 .matcher(escaped)
                 .replaceAll(match -> escape(match.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", match.group()));

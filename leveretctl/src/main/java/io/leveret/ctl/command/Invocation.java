@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param program the name under which the program was invoked
  * @param options the options by long name, without dashes; a flag has an empty value
- * @param env includes the variables derived from RabbitMQ's settings, unlike {@code rawEnv}
+ * @param env the process environment ({@code rawEnv}), plus the variables derived from RabbitMQ's settings
  */
 public record Invocation(
         String program,
@@ -114,7 +114,7 @@ public record Invocation(
                 "Warning: " + message, client.namesToEscape().all()));
     }
 
-    /** Prints the message, or the object if the format is JSON. */
+    /** Prints a result: {@code object} if the output format is JSON, and {@code message} otherwise. */
     public void printResult(String message, JsonNode object) {
         print(isJson() ? ControlClient.JSON.writeValueAsString(object) : message);
     }
@@ -139,7 +139,7 @@ public record Invocation(
         printResult(message, ValueFormatter.newObject().put("message", message));
     }
 
-    /** Creates the exception for a failed health check, with the text or, in JSON, the findings as its message. */
+    /** Creates the exception for a failed health check. Its message is {@code findings} in JSON mode, else the text. */
     public CtlException checkFailure(String text, ObjectNode findings) {
         return new CtlException(
                 CtlException.UNAVAILABLE,

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Prints rows with named columns in the requested format. Streams and lists differ only when empty: a stream prints
- * nothing, and a list prints an empty line.
+ * Prints rows with named columns in the requested format. As in rabbitmqctl, there are two styles, which differ only if
+ * there are no rows: {@link #printStream} then prints nothing, and {@link #printList} an empty line.
  */
 public final class Listing {
     public static final Set<String> FORMATTERS = Set.of("table", "json", "json_stream", "csv", "pretty_table");
@@ -211,7 +211,7 @@ public final class Listing {
                 || Character.isIdeographic(codePoint);
     }
 
-    /** Formats a value. Lists have no brackets. */
+    /** Formats a cell of the pretty table. Lists are comma-separated, without brackets. */
     private static String formatCell(JsonNode value) {
         return value != null && value.isArray()
                 ? value.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining(", "))

@@ -10,7 +10,7 @@ public final class NamePattern implements Predicate<String> {
     private final String argument;
     private final Pattern pattern;
 
-    /** @param argument the argument's name for error messages, such as {@code --queues} */
+    /** Compiles the expression. {@code argument} names the option in error messages, such as {@code --queues}. */
     public NamePattern(String argument, String expression) {
         this.argument = argument;
         try {
@@ -20,7 +20,7 @@ public final class NamePattern implements Predicate<String> {
         }
     }
 
-    /** Treats a regex engine failure as an error, so that a backup never silently skips a queue. */
+    /** Matches a name. A regex engine failure fails the command, so that a backup never silently skips a queue. */
     @Override
     @SuppressWarnings("IllegalCatch") // some expressions compile, but throw when matched
     public boolean test(String name) {

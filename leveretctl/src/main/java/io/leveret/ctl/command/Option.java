@@ -5,14 +5,14 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * An option of a verb, which becomes a picocli {@link OptionSpec} lazily, as all verbs are declared on every start.
+ * A command-line option. Its picocli {@link OptionSpec} is created only on demand, to keep startup fast.
  *
  * @param names the option's names, long form first
  * @param label the placeholder of its value, such as {@code <vhost>}; empty for a flag
- * @param hasEffect false for an option of rabbitmqctl that is accepted with a warning
+ * @param hasEffect false for a rabbitmqctl option that is ignored with a warning
  */
 public record Option(List<String> names, String label, String description, boolean hasEffect) {
-    /** The option for verbs that are scoped to a vhost. Other verbs accept it with a warning. */
+    /** The option for commands that are scoped to a vhost. Other commands ignore it with a warning. */
     public static final Option VHOST =
             withValue("--vhost", "<vhost>", "The virtual host to use").withAlias("-p");
 

@@ -15,8 +15,8 @@ public final class SecretInput {
 
     private SecretInput() {}
 
-    /** @param err receives the prompt if standard output is not a terminal */
-    @SuppressWarnings("SystemConsoleNull") // it is null on Java 17 and 25
+    /** Reads the secret. The prompt goes to {@code err} if standard output is not a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // System.console() can return null on Java 17 and 25
     public static String read(PrintStream err) {
         Console console = System.console();
         if (console != null) {

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A command's definition, which drives parsing, help and shell completion. {@code options} omits the general ones. */
+/** The definition of a CLI command, used for parsing, help and completion. {@code options} are its own options. */
 public record Verb(String name, Group group, String summary, Arguments arguments, List<Option> options, Action action) {
     public static final int ANY_NUMBER = Integer.MAX_VALUE;
 
     /**
-     * The positional arguments. {@code synopsis} appears in the usage line, and shell completion uses its names in
-     * angle brackets. {@code columns} are those that a listing can show, and empty for other verbs.
+     * A command's positional arguments. {@code synopsis} appears in the usage line, and its placeholders drive shell
+     * completion. {@code columns} are the selectable columns of a list command, and empty for other commands.
      */
     public record Arguments(String synopsis, int min, int max, Collection<String> columns) {}
 
@@ -32,7 +32,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         return new Verb(name, group, summary, new Arguments("", 0, 0, List.of()), List.of(), action);
     }
 
-    /** Returns the verb with the given name, or null. */
+    /** Returns the command with the given name, or null. */
     public static @Nullable Verb find(List<Verb> verbs, String name) {
         return verbs.stream()
                 .filter(verb -> verb.name().equals(name))
@@ -51,7 +51,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         return new Verb(name, group, summary, new Arguments(synopsis, min, max, List.of()), options, action);
     }
 
-    /** Declares a listing whose arguments select from the given columns. */
+    /** Returns a copy that is a list command, whose arguments select from the given columns. */
     public Verb withColumns(Collection<String> columns) {
         return new Verb(name, group, summary, new Arguments("[<column> ...]", 0, ANY_NUMBER, columns), options, action);
     }

@@ -1,4 +1,4 @@
-/** Infrastructure shared by all verbs: definitions, option parsing, help and output formats. */
+/** Infrastructure shared by all CLI commands: their declaration, option parsing, help and output formats. */
 @NullMarked
 package io.leveret.ctl.command;
 

@@ -44,7 +44,7 @@ record ClusterDirectory(Path path) {
                 .toList();
     }
 
-    /** Returns the nodes that are not witnesses. */
+    /** Returns the nodes that host queues, which excludes the vote-only witness nodes. */
     List<LocalNode> brokers() throws IOException {
         return nodes().stream().filter(node -> !isWitness(node)).toList();
     }

@@ -29,10 +29,10 @@ record Installation(Path home, Path lib) {
         return lib.resolve("admin-ui.jar");
     }
 
-    /** Unpacks the jars. Deletes earlier builds unless {@code isInUse}, when a running process may need them. */
+    /** Unpacks the jars, and deletes earlier builds unless a running process may need them ({@code isInUse}). */
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
-        // Skip the admin's class data archive, which takes longer to create than it saves over several starts.
+        // The admin jar gets no CDS archive, which takes longer to create than it saves over several starts.
         Path adminDir = unpack(
                 "admin-ui",
                 "admin-",

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Starts nodes, the admin and commands with the settings of the local cluster, and waits for them. Not thread-safe. */
+/** Starts the local cluster's nodes, admin process and CLI commands, and waits for them. Not thread-safe. */
 final class Launcher {
     static final String ADMIN = "admin";
     private static final int ADMIN_PORT = 15672;
@@ -77,7 +77,7 @@ final class Launcher {
         launch(node.name(), "run-node", ports, env);
     }
 
-    /** Starts the admin, unless it is already running. */
+    /** Starts the admin process (HTTP API and management UI), unless it is already running. */
     void launchAdmin() throws IOException {
         List<LocalNode> brokers = dir.brokers();
         Map<String, String> env = new HashMap<>();
@@ -86,7 +86,7 @@ final class Launcher {
                 "LEVERET_NODES",
                 brokers.stream().map(node -> "127.0.0.1:" + node.controlPort()).collect(Collectors.joining(",")));
         env.put("LEVERET_JAR", installation.adminJar().toString());
-        // Heap options in the JVM's own environment variables are meant for the nodes.
+        // Set the heap size explicitly, because heap options in JAVA_TOOL_OPTIONS are meant for the nodes.
         env.put(
                 "LEVERET_ADMIN_JAVA_OPTS",
                 "-Xms48m " + setting("LEVERET_ADMIN_JAVA_OPTS", setting("LEVERET_JAVA_OPTS", "-Xmx512m")));
@@ -99,7 +99,7 @@ final class Launcher {
         }
     }
 
-    /** Returns the file that lists the numbers of the nodes that the admin was started with. */
+    /** Returns the file that records which nodes the admin process was configured with when it started. */
     Path adminNodesFile() {
         return dir.processDir(ADMIN).resolve("nodes");
     }
@@ -183,7 +183,7 @@ final class Launcher {
                 .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is " + dir.logFile(name)
                         + ", and ends with:\n" + String.join("\n", tailLog(name))))
                 .pid();
-        // A node that was removed with forget_cluster_node keeps running.
+        // A node removed with forget_cluster_node keeps running but never becomes ready, so check its log.
         String lastLine = tailLog(name).stream().reduce("", (earlier, later) -> later);
         if (lastLine.contains(" ERROR " + pid + " ") && lastLine.contains("stays stopped")) {
             throw new LocalCommandException(name + ": " + lastLine.replaceFirst("^.*? : ", "")

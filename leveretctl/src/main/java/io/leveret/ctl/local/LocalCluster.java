@@ -55,7 +55,7 @@ final class LocalCluster {
                 drained.add(node);
             }
         }
-        // The first command after a build creates the CLI's class data archive.
+        // Run any CLI command now, because the first one after a build creates the CLI's CDS archive.
         launcher.runCtl(nodes.get(0), "help");
         for (LocalNode node : nodes) {
             launcher.launch(node);
@@ -128,7 +128,7 @@ final class LocalCluster {
             return;
         }
         processes.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
-        // Signal all nodes together, because the last ones would otherwise wait for a majority.
+        // Signal all nodes at the same time. Otherwise the last ones would lose the majority and wait for it.
         dir.nodes().forEach(node -> processes.find(node.name()).ifPresent(ProcessHandle::destroy));
         for (LocalNode node : dir.nodes()) {
             processes.stop(node.name(), LocalMembership.NODE_STOP_SECONDS);
@@ -210,7 +210,7 @@ final class LocalCluster {
                 + (dir.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
-    /** Queries the member count, because a forgotten node keeps its directory. Returns 0 if none responds. */
+    /** Gets the member count from a running node, as the data directory may be stale. Returns 0 if none is ready. */
     private long fetchMemberCount() throws IOException {
         Launcher launcher = launcher();
         for (LocalNode node : dir.nodes()) {

@@ -38,7 +38,7 @@ public final class LocalCommand {
 
     private LocalCommand() {}
 
-    /** The first argument is the parent directory of {@code bin}, and the rest are the user's. */
+    /** Entry point. The wrapper script passes the installation directory first, followed by the user's arguments. */
     public static void main(String[] argv) {
         List<String> args = List.of(argv);
         System.exit(run(Path.of(args.get(0)), args.subList(1, args.size()), System.getenv(), System.out, System.err));

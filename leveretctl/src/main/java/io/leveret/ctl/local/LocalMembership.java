@@ -21,7 +21,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
         return node;
     }
 
-    /** Removes a node. If it is running, it hands over its queues and leaves. Otherwise uses forget_cluster_node. */
+    /** Removes a node. A running node hands over its queues first; a stopped one is removed by forget_cluster_node. */
     void remove(LocalNode node, boolean isForced) throws IOException {
         if (dir.brokers().equals(List.of(node))) {
             throw new LocalCommandException(
@@ -36,7 +36,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
             if (result.status() == 0) {
                 out.print(result.output());
             } else if (!result.output().contains("not_a_cluster_node")) {
-                // not_a_cluster_node is ignored: it means that an earlier attempt was interrupted after the node left.
+                // Fail unless the node is already gone, as it is after an interrupted earlier attempt.
                 throw new LocalCommandException(result.output().strip());
             }
         }
@@ -47,7 +47,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
     }
 
     private void leave(LocalNode node, boolean isForced) throws IOException {
-        // Stopping discards transient messages, so synchronise the mirrors first.
+        // Stopping the node discards its transient messages, so synchronise the mirrors first.
         if (launcher.isReady(node) || launcher.isDrained(node)) {
             runStep(node, "revive", "drain", "--sync");
         }
@@ -77,7 +77,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
                         () -> new LocalCommandException("no other node is ready. Start a majority of the nodes first"));
     }
 
-    /** Moves a removed node's set-aside messages out of its directory before that is deleted. */
+    /** Saves the messages that a removed node holds for manual recovery, before its directory is deleted. */
     private void preserveSetAsideMessages(LocalNode node, LocalNode targetNode) throws IOException {
         List<Path> entries = ClusterDirectory.entries(setAsideDir(node));
         if (entries.stream().noneMatch(path -> Files.exists(path.resolve("messages")))) {
@@ -103,7 +103,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
         return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 
-    /** Restarts the admin if a majority could run without any node in its node list, which it reads only at startup. */
+    /** Restarts the admin process to update its node list, if the listed nodes are now less than half the cluster. */
     private void restartAdminIfNeeded() throws IOException {
         List<String> adminNodes =
                 Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();

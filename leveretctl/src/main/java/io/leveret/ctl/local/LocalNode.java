@@ -2,7 +2,7 @@ package io.leveret.ctl.local;
 
 /** A node of the local cluster, whose name and ports are derived from its number. Deterministic. */
 record LocalNode(int number) {
-    /** A tenth node's ports would collide with those of other nodes. */
+    /** The highest node number. The ports of a tenth node would collide with those of other nodes. */
     static final int MAX_NUMBER = 9;
 
     /** Parses a name such as {@code rabbit2} or {@code rabbit2@localhost}. */

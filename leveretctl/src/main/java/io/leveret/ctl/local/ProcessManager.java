@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Manages the local cluster's processes, which outlive this one, through their pid files. Not thread-safe. */
+/** Starts and stops the local cluster's background processes, and tracks them with pid files. Not thread-safe. */
 final class ProcessManager {
     private static final int KILL_TIMEOUT_SECONDS = 10;
 
-    /** Without setsid, as on macOS, the process stays in the terminal's process group, and must ignore its signals. */
+    /** Runs a script detached from the terminal: with setsid, or else (as on macOS) by ignoring HUP and INT. */
     private static final String DETACH_SCRIPT =
             "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
 
-    /** Matches Leveret's command lines. A process that is starting or exiting shows only its executable, or nothing. */
+    /** Matches a node's or admin's command line, which is just the executable, or empty, while it starts or exits. */
     private static final Pattern COMMAND_LINE = Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
 
     private final ClusterDirectory dir;
@@ -70,7 +70,7 @@ final class ProcessManager {
         }
     }
 
-    /** Treats zombies as dead. They linger in a container whose init process does not reap children. */
+    /** Whether the process is alive and not a zombie. Zombies linger in containers whose init does not reap them. */
     private static boolean isAliveAndNotZombie(ProcessHandle process) {
         try {
             Path status = Path.of("/proc/" + process.pid() + "/status");

@@ -11,8 +11,8 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * The environment variables of the last {@code up}, saved so that a process started later from another shell gets the
- * same settings. Relative paths in them are resolved against {@code directory}.
+ * The environment variables of the last {@code bin/leveret up}, saved so that a process started later from another
+ * shell gets the same settings. Relative paths in them are resolved against {@code directory}.
  */
 record SavedEnvironment(Map<String, String> variables, Path directory) {
     private static final String DIRECTORY_KEY = "directory";
@@ -26,7 +26,7 @@ record SavedEnvironment(Map<String, String> variables, Path directory) {
         return new SavedEnvironment(vars, directory);
     }
 
-    /** Overlays these settings on the saved ones. Data directories of earlier releases have no saved settings. */
+    /** Returns the saved variables, overridden by the current ones. Earlier releases did not write the file. */
     SavedEnvironment mergeWithSaved(Path file) throws IOException {
         if (!Files.exists(file)) {
             return this;

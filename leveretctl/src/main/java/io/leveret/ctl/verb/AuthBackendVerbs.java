@@ -121,7 +121,7 @@ final class AuthBackendVerbs {
         result.path("notes").forEach(note -> printLine(call, "  " + note.asString("")));
     }
 
-    /** Escapes the line, so that a line break in a group or scope cannot forge a line of the explanation. */
+    /** Prints a line with its line breaks escaped, so that a group name or scope cannot forge extra output lines. */
     private static void printLine(Invocation call, String line) {
         call.client().namesToEscape().add(line);
         call.print(line);

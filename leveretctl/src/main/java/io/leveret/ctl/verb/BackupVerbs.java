@@ -83,8 +83,8 @@ final class BackupVerbs {
                 "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
         dir.write("cluster.json", List.of(cluster).iterator());
         List<SavedQueue> saved = new ArrayList<>();
-        // A delayed message moves to another queue when it is due. Read the delay queues first, so that it is captured
-        // in one of the two. Restore them last, so that it arrives after the saved messages.
+        // A delayed message moves to its target queue when it is due. Back up the delay queues first, so that no
+        // message is missed as it moves. Restore them last, so that due messages queue up behind the older ones.
         List<JsonNode> delayQueues = delayQueues(definitions);
         int delayQueueCount = 0;
         for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
@@ -110,7 +110,7 @@ final class BackupVerbs {
         call.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 
-    /** Returns the queues of delayed messages. Definitions omit them, because their exchanges create them. */
+    /** Returns the internal queues of the delayed-message exchanges, which exported definitions do not list. */
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
                 .filter(exchange -> exchange.path("type").asString("").equals("x-delayed-message"))

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Implements the {@code cluster_status} command. */
 final class ClusterStatus {
-    /** States in which a node can report only the membership. */
+    /** Node states in which only the list of cluster members is available, not the full status. */
     private static final Set<String> NOT_SERVING_STATES = Set.of("starting", "waiting", "leaving");
 
     private static final String PORTS_HEADING = "Unreachable inter-node ports";
@@ -33,9 +33,9 @@ final class ClusterStatus {
     private final JsonNode features;
     private final JsonNode members;
 
-    /** Null for nodes before release 1.1.0, which do not report unreachable ports. */
+    /** The inter-node ports that cannot be reached. Null if the node is older than release 1.1.0. */
     private final @Nullable JsonNode unreachablePorts;
-    /** Null for nodes before release 1.1.0, which do not report incomplete queues. */
+    /** The queues that may lack messages which only an absent node has. Null if the node is older than 1.1.0. */
     private final @Nullable JsonNode incompleteQueues;
 
     private ClusterStatus(Invocation call) {
@@ -65,7 +65,7 @@ final class ClusterStatus {
                 String ports = portLines(unreachablePorts);
                 call.print(memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS_HEADING + "\n\n" + ports));
             }
-            // Scripts repeat this command until it succeeds, to wait for the node.
+            // Exit with an error, because scripts wait for a node by retrying this command until it succeeds.
             throw CtlException.error(
                     CtlException.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
         }
@@ -77,7 +77,7 @@ final class ClusterStatus {
         }
     }
 
-    /** Returns an empty list for a node of release 0.2.0. */
+    /** Fetches the cluster members. Returns an empty list if the node runs release 0.2.0, which lacks the endpoint. */
     private static JsonNode fetchMembers(Invocation call) {
         ControlClient.Response response = call.request("GET", "/members", null);
         return response.isMissing()

@@ -105,7 +105,7 @@ final class DefinitionVerbs {
     private static Response sendWithProgress(Invocation call, String path, Map<?, ?> definitions) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
-        // A failed progress request stops only the progress reports.
+        // If a progress request fails, progress reporting stops, but the import continues.
         Future<?> progressTask = timer.scheduleWithFixedDelay(
                 () -> printProgress(call), PROGRESS_INTERVAL_SECONDS, PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS);
         try {
@@ -133,7 +133,7 @@ final class DefinitionVerbs {
                     + report.summary() + ".");
         } else {
             report.remarks().forEach(call::printInfo);
-            // Scripts expect this message from RabbitMQ, although the import has already completed.
+            // Print RabbitMQ's message, which scripts expect, although the import has already completed.
             call.printInfo(
                     "Successfully started definition import. This process is asynchronous and can take some time.");
         }

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * An Erlang expression, normalised for matching against known patterns. {@code shape} has no whitespace, and a
- * {@code $} for each binary. {@code strings} are the values of its strings and binaries, in order. Deterministic.
+ * {@code $} for each binary literal. {@code strings} are the values of its strings and binaries, in order.
+ * Deterministic.
  */
 record ErlangExpression(String shape, List<String> strings) {
     private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"", Pattern.DOTALL);

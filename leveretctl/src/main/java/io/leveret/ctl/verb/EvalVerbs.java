@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 final class EvalVerbs {
     private static final int MAX_EXPRESSION_BYTES = 64 << 10;
 
-    /** Each line has a command and the expression fragments for which it is suggested. The first match wins. */
+    /** Suggestions for unsupported expressions. Each line has a command, then its trigger strings. First match wins. */
     private static final String ALTERNATIVES = """
             federation_status rabbit_federation
             shovel_status rabbit_shovel
@@ -126,7 +126,7 @@ final class EvalVerbs {
         };
     }
 
-    /** Contacts the node before returning a constant, because scripts treat any result as proof that it is up. */
+    /** Returns a fixed value, but contacts the node first, as scripts take any result to mean that the node is up. */
     private static ErlangTerm constant(Invocation call, ErlangTerm value) {
         HealthVerbs.fetchState(call);
         return value;
@@ -143,7 +143,7 @@ final class EvalVerbs {
             return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
         }
         ErlangTerm tags = atoms(List.copyOf(user.path("tags").values()));
-        // If two backends are combined, the second provides authorisation.
+        // A backend name such as "ldap+internal" means that the second backend provides authorisation.
         String authz = user.at("/external/backend").asString("internal").replaceFirst(".*\\+", "");
         ErlangTerm backend = tuple(atom("rabbit_auth_backend_" + authz), atom("none"));
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));

@@ -144,7 +144,7 @@ final class HealthVerbs {
                         .collect(Collectors.joining());
     }
 
-    /** Creates a per-queue failure, or a cluster-wide one if no queue is listed or there are network problems. */
+    /** Builds the error for a failed check: one line per affected queue, or the reason if the cluster is at risk. */
     private static CtlException criticalFailure(
             Invocation call, Response response, String finding, String consequence) {
         JsonNode queues = response.body().path("queues");
@@ -166,7 +166,7 @@ final class HealthVerbs {
                 findings);
     }
 
-    /** Builds the name locally, because nodes before 1.0.0 do not return {@code readable_name}. */
+    /** Formats a queue's name and vhost. Nodes before 1.0.0 do not return the equivalent {@code readable_name}. */
     static String describeQueue(JsonNode queue) {
         return "queue '" + queue.path("name").asString("") + "' in vhost '"
                 + queue.path("vhost").asString("") + "'";

@@ -47,7 +47,7 @@ final class HelpVerbs {
         call.print(Help.of(verb, call.program()));
     }
 
-    /** Reports the RabbitMQ version if invoked under a RabbitMQ name, because scripts compare it with 3.x. */
+    /** Prints the version. When invoked as rabbitmqctl or similar, prints RabbitMQ's, because scripts expect 3.x. */
     private static void version(Invocation call) {
         String productVersion =
                 Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");

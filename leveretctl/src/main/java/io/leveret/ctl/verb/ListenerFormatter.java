@@ -8,7 +8,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ListenerFormatter {
     private ListenerFormatter() {}
 
-    /** Returns {@code interface: [::], port: 5672, …}. The first label is a parameter because its case varies. */
+    /** Formats a listener as {@code interface: [::], port: 5672, …}, with {@code label} as the first word. */
     static String text(String label, JsonNode listener) {
         return label + ": " + formatAddress(listener) + ", port: "
                 + ValueFormatter.toPlainText(listener.path("port")) + ", protocol: " + protocol(listener)

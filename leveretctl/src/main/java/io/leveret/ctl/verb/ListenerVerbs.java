@@ -111,7 +111,7 @@ final class ListenerVerbs {
         call.printResult("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
     }
 
-    /** Connects to the listener's own address, or to the given host if it listens on all interfaces. */
+    /** Tests a TCP connection to the listener's address, or to {@code host} if that address is a wildcard. */
     private static boolean canConnect(String host, JsonNode listener) {
         String address = listener.path("ip_address").asString("");
         boolean isWildcard = address.isEmpty() || address.equals("::") || address.equals("0.0.0.0");
@@ -184,7 +184,7 @@ final class ListenerVerbs {
                 ValueFormatter.newObject().put("result", "ok"));
     }
 
-    /** Extracts a list from the local JVM's TLS defaults, which the nodes share. */
+    /** Extracts protocol or cipher names from the CLI's JVM defaults, which are assumed to match those of the nodes. */
     @FunctionalInterface
     private interface TlsExtractor {
         String[] extract(SSLParameters params);

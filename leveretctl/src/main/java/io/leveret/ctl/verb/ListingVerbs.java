@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
-    /** Long enough for the cluster to declare a silent node down, and for its queues to fail over or go down. */
+    /** Maximum wait for queue statistics. Allows time to detect a failed node and to fail over its queues. */
     private static final int MAX_STATS_WAIT_SECONDS = 15;
 
     private static final Set<String> QUEUE_COLUMNS = Set.of(
@@ -210,7 +210,7 @@ public final class ListingVerbs {
             return (includesAllStates || (isUp(queue) == call.has("online")))
                     && (!call.has("local") || queue.path("node").asString("").equals(call.node()));
         };
-        // A paused node cannot query its peers, so it lists only its local state.
+        // Do not wait for statistics on a paused node: it cannot query its peers, and reports only local state.
         Predicate<JsonNode> lacksStats = queues -> columns.stream().anyMatch(ListingVerbs::isStatsColumn)
                 && queues.values().stream().anyMatch(ListingVerbs::isUnresponsive)
                 && !call.client().state().equals("paused");
@@ -239,7 +239,7 @@ public final class ListingVerbs {
         return column.startsWith("message") || column.startsWith("consumer") || column.equals("memory");
     }
 
-    /** Returns whether a running queue lacks statistics. The node waits only a few seconds for each leader. */
+    /** Returns whether a running queue has no statistics, because its leader did not respond within a few seconds. */
     private static boolean isUnresponsive(JsonNode queue) {
         return isUp(queue) && !queue.has("messages");
     }
@@ -281,7 +281,7 @@ public final class ListingVerbs {
         };
     }
 
-    /** Describes the problems of the queue's replicas, for a column that RabbitMQ does not have. */
+    /** Describes the problems of the queue's replicas for the {@code fault} column, a Leveret extension. */
     private static String replicaProblems(JsonNode queue) {
         return queue.path("replication").path("replicas").values().stream()
                 .filter(replica -> replica.has("reason") && !replica.has("sync"))

@@ -110,7 +110,10 @@ public final class LogVerbs {
         });
     }
 
-    /** Polls until the duration ends or the output closes. Entries written after {@code onStarted} are not missed. */
+    /**
+     * Polls a log or event endpoint until the duration ends or the output is closed. The start position is fetched
+     * before {@code onStarted} runs, so no entry written after that is missed.
+     */
     private static void follow(Invocation call, String path, Runnable onStarted, Consumer<JsonNode> onSlice) {
         int seconds = "infinity".equals(call.option("duration"))
                 ? Integer.MAX_VALUE

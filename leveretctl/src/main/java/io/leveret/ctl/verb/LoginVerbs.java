@@ -57,7 +57,7 @@ final class LoginVerbs {
         boolean isBySource = call.has("by-source");
         String path = PercentEncoding.path("auth", "attempts", call.node());
         JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
-        // Scripts expect this line break.
+        // The line break in this message is deliberate, because existing scripts expect it.
         call.printInfo("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
         if (rows.isEmpty()) {
             call.printOutcome("Node " + call.node() + " reported no authentication attempt stats");

@@ -101,9 +101,9 @@ final class MachineVerbs {
                 ValueFormatter.newObject().put("source", source));
     }
 
-    /** Prints the hash without contacting a node, which would reject the request if the secrets differ. */
+    /** Prints a hash of the cluster secret. Works offline, because a node with another secret rejects requests. */
     private static void printSecretHash(Invocation call) {
-        // HMAC uses the plain hash of a long secret as its key, so hash a prefixed secret instead.
+        // Add a prefix first. HMAC uses the plain hash of a long secret as its key, which must not be printed.
         String prefixed = "fingerprint of " + new ClusterSecret(call.env(), call.options()).read();
         String hash = ControlSignature.digest(prefixed.getBytes(StandardCharsets.UTF_8));
         call.printInfo("Hash of the cluster secret that this CLI uses ...");

@@ -91,8 +91,8 @@ final class MemberVerbs {
     }
 
     /**
-     * Joins a cluster. As in RabbitMQ 3.13, a running broker is stopped for the join and then restarted. Unlike
-     * RabbitMQ, this is refused if the running broker has queues.
+     * Joins a cluster. As in RabbitMQ 3.13, a running broker is stopped for the join and then restarted. Unlike in
+     * RabbitMQ, the join is refused if the running broker has queues.
      */
     private static void join(Invocation call) {
         boolean isStopped = isStopped(call);
@@ -109,10 +109,10 @@ final class MemberVerbs {
         } else if (call.client().isRunning() && isRunningMember(call.client().get("/nodes"), seed.node())) {
             call.print(ALREADY_MEMBER);
         } else if (!call.client().isRunning() || hasQueues(call)) {
-            // Stopping would drop transient messages, and a join in the wrong direction would reset a node in use.
+            // Refuse: stopping drops transient messages, and running the join on the wrong node would erase it.
             throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
-            // Check the name first, so that a typo does not disconnect the clients.
+            // Check that the seed node is reachable before stopping, so that a typo does not disconnect clients.
             call.client().forNode(seed).get("/node");
             call.call("POST", "/node/process/stop_app", null);
             try {
@@ -174,7 +174,7 @@ final class MemberVerbs {
     }
 
     private static JsonNode changeMembership(Invocation call, String action, Map<String, String> body) {
-        // The node has its own timeout, and then reports what blocked the operation.
+        // No client timeout by default: the node times out by itself, and then reports what blocked the operation.
         ControlClient client =
                 call.has("timeout") ? call.client() : call.client().withoutTimeout();
         JsonNode response = ControlClient.requireOk(client.request(

@@ -32,7 +32,7 @@ final class NodeStatus {
         printTotals(call, overview, vhostCount);
     }
 
-    /** Prints a warning if the node is paused. It comes first, because the rest of the output looks normal. */
+    /** Warns if the node is paused. Printed first, because the rest of a paused node's status looks normal. */
     static void warnIfPaused(Invocation call, String state) {
         if (state.equals("paused")) {
             call.print(heading("Paused"));
@@ -145,7 +145,7 @@ final class NodeStatus {
         return json;
     }
 
-    /** Copies the fields that are present, given as space-separated names or pairs like {@code limit=proc_total}. */
+    /** Copies JSON fields, skipping absent ones. {@code fields} lists names or {@code target=source} pairs. */
     private static void copyFields(JsonNode from, ObjectNode to, String fields) {
         for (String field : fields.split(" ")) {
             String[] names = field.split("=", -1);

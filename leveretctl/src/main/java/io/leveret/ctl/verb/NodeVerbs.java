@@ -96,7 +96,7 @@ final class NodeVerbs {
         }
     }
 
-    /** Returns whether the node is still starting. It may be waiting for the same nodes as the caller. */
+    /** Returns whether the node is still starting up, which may include waiting for other cluster members. */
     private static boolean isStarting(Invocation call) {
         return call.client().state().equals("starting");
     }

@@ -110,7 +110,7 @@ final class PermissionVerbs {
         }
     }
 
-    /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
+    /** Fails if the user or the vhost does not exist, with a different message and exit code for each case. */
     private static void checkUserAndVhostExist(Invocation call) {
         checkUserExists(call);
         Response vhost = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null);
@@ -140,7 +140,7 @@ final class PermissionVerbs {
         requireAccepted(call.request("PUT", PercentEncoding.path("permissions", vhost, call.arg(0)), body));
     }
 
-    /** Throws if the response is an error. An invalid regex is reported as the Erlang term scripts expect. */
+    /** Throws on an error response. An invalid regex is reported in RabbitMQ's format, which scripts expect. */
     private static void requireAccepted(Response response) {
         Matcher matcher = INVALID_REGEX_ERROR.matcher(response.isOk() ? "" : response.reason());
         if (matcher.matches()) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PluginFile(@Nullable Path path, List<String> listed, List<String> enabledByEnv, List<String> disabledByEnv) {
 
-    /** Plugins listed in a new file. Without them, the node would warn about the ports of unlisted plugins. */
+    /** Initial content of a new plugins file. A node warns if it opens the port of a plugin that is not listed. */
     private static final List<String> DEFAULT_PLUGINS = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
     static PluginFile of(Invocation call) {
@@ -55,7 +55,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         return List.copyOf(all);
     }
 
-    /** Applies the changes, writing the file if needed. As in RabbitMQ, removing STOMP removes Web STOMP. */
+    /** Enables and disables plugins, and saves any change. As in RabbitMQ, disabling STOMP disables Web STOMP. */
     PluginFile change(List<String> toAdd, List<String> toRemove) {
         for (String plugin : toAdd) {
             if (disabledByEnv.contains(plugin)) {
@@ -85,7 +85,10 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         return new PluginFile(path, updated, enabledByEnv, disabledByEnv);
     }
 
-    /** Fails if a variable enables a removed plugin. Rereads the settings, because the file overrode the variable. */
+    /**
+     * Fails if a plugin that was removed from the file is still enabled by an environment variable. The settings are
+     * read again, because the file's old content overrode that variable.
+     */
     void checkRemovedPluginsDisabled(PluginFile before, Invocation call) {
         List<String> removed = new ArrayList<>(before.enabled());
         removed.removeAll(enabled());
@@ -105,7 +108,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         }
     }
 
-    /** Overwrites the file in place, because it may be mounted into a container. */
+    /** Overwrites the file in place instead of replacing it, because it may be bind-mounted into a container. */
     private void write(List<String> plugins) {
         if (path == null) {
             throw CtlException.error(

@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The commands of rabbitmq-plugins. The plugins' features are built in, and most are always on: enabling one succeeds,
- * and disabling one is refused. A node reads the optional ones from {@code enabled_plugins} at startup.
+ * The commands of rabbitmq-plugins. Plugins are built into Leveret, and most are always on, so enabling them succeeds
+ * and disabling them fails. A node reads the optional plugins from {@code enabled_plugins} at startup.
  */
 final class PluginVerbs {
 
@@ -104,7 +104,7 @@ final class PluginVerbs {
         }
     }
 
-    /** Returns the node's plugins, or none if it cannot be queried, as during an image build (no node, no secret). */
+    /** Returns the node's running plugins, or an empty list if it is unreachable, as during a Docker build. */
     private static List<String> fetchRunning(Invocation call) {
         try {
             call.client().get("/node");
@@ -184,7 +184,7 @@ final class PluginVerbs {
     }
 
     private static void printHeader(Invocation call, String progressVerb) {
-        // Dockerfiles and installers enable plugins before any node runs.
+        // Require a running node only with --online, because Dockerfiles and installers enable plugins offline.
         if (call.has("online")) {
             call.client().get("/node");
         }

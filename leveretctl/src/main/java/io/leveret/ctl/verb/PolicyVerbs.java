@@ -114,7 +114,7 @@ final class PolicyVerbs {
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 
-    /** Requests a preview from all nodes. Returns null on timeout, so that a hung node cannot block a change. */
+    /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */
     private static @Nullable Response requestPreview(
             Invocation call, String method, String path, @Nullable JsonNode body) {
         try {

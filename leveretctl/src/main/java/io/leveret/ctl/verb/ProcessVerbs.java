@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that stop or wait for a node's process. They use its pid, so they must run where the node does. */
+/** Commands that stop or wait for a node's process. They use its pid, so they must run on the node's host. */
 final class ProcessVerbs {
     private static final int AWAIT_SECONDS = 300;
     /** Substring of every node's command line. Distinguishes a node from another program with the same pid. */

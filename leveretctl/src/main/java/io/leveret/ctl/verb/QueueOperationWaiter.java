@@ -12,14 +12,14 @@ import tools.jackson.databind.JsonNode;
 
 /** Waits for a synchronisation or a rebalance to finish, so that a script can then safely stop a node. */
 final class QueueOperationWaiter {
-    /** How long to wait while no mirror reports a sync, which may be about to start or to finish. */
+    /** Grace period while no mirror reports sync progress, since a sync may be just starting or finishing. */
     private static final int IDLE_SECONDS = 30;
 
     private static final int REPORT_SECONDS = 2;
 
     private QueueOperationWaiter() {}
 
-    /** Waits until all mirrors are in sync. Fails if none of them is synchronising any more. */
+    /** Waits until all mirrors are in sync. Fails if mirrors remain out of sync and none is making progress. */
     static void awaitInSync(Invocation call, String path) {
         long startNanos = System.nanoTime();
         long lastActiveNanos = startNanos;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Previews or cancels a rebalance. {@link QueueOperationWaiter} starts one. */
+/** Previews or cancels a queue rebalance. See {@link QueueOperationWaiter} for starting a rebalance. */
 final class RebalanceRequests {
     private RebalanceRequests() {}
 

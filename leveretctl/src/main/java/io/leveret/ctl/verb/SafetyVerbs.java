@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Implements {@code what_if} and the section on incomplete queues in {@code cluster_status}. */
+/** Implements {@code what_if}, and the list of queues that may be missing messages in {@code cluster_status}. */
 final class SafetyVerbs {
-    /** Exit code for "unsafe". It differs from the error codes, so scripts can distinguish it from a failure. */
+    /** Exit code for an unsafe outcome. Distinct from the error codes, so that scripts can detect this case. */
     private static final int UNSAFE = 1;
 
     private SafetyVerbs() {}
@@ -68,7 +68,7 @@ final class SafetyVerbs {
         return String.join("\n", lines);
     }
 
-    /** Returns the response's messages on broken links and unresponsive nodes. Releases before 1.2.0 send none. */
+    /** Extracts the warnings about broken inter-node links and unresponsive nodes. Empty before release 1.2.0. */
     static List<String> networkProblems(JsonNode response) {
         return response.path("network_problems").values().stream()
                 .map(ValueFormatter::toPlainText)

@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands for the messages that a node has set aside: see docs/operating/recovery.md. */
+/** Commands for set-aside messages, which a node could not safely return to a queue: see docs/operating/recovery.md. */
 final class SetAsideVerbs {
     private static final String LIST_PATH = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
-    /** Shorter wait after one restore has timed out. The cause, such as an alarm, may block every queue. */
+    /** Reduced timeout once a restore has timed out, since the cause (such as an alarm) may block every queue. */
     private static final int SHORT_AWAIT_SECONDS = 5;
 
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
@@ -61,7 +61,7 @@ final class SetAsideVerbs {
                         .withOptions(ALL));
     }
 
-    /** Describes an entry, for example "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
+    /** Returns a description such as "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
     static String describe(JsonNode entry) {
         long messages = entry.path("messages").asLong(0);
         return messages + (messages == 1 ? " message of " : " messages of ")
@@ -70,7 +70,7 @@ final class SetAsideVerbs {
 
     private static String describeQueue(JsonNode entry) {
         String queue = HealthVerbs.describeQueue(entry);
-        // Queue names come from clients, so escape line breaks, which could forge lines of cluster_status.
+        // Clients choose queue names, so escape line breaks to prevent forged lines in cluster_status.
         return CONTROL_CHARACTER
                 .matcher(queue)
                 .replaceAll(match -> "\\\\x%02x".formatted((int) match.group().charAt(0)));
@@ -94,7 +94,7 @@ final class SetAsideVerbs {
         new Listing(call, columns).addAll(entries).printStream();
     }
 
-    /** Returns the entries selected by the arguments. Validates all ids before anything is changed. */
+    /** Returns the set-aside entries selected on the command line. Validates all ids before anything is changed. */
     private static List<JsonNode> selectEntries(Invocation call) {
         if (call.has("all") != call.args().isEmpty()) {
             throw UsageException.badArgument("Give either --all, or ids from list_set_aside");
@@ -132,7 +132,7 @@ final class SetAsideVerbs {
         }
     }
 
-    /** Returns whether the entry no longer exists. Checks the list, as a missing vhost also causes a 404. */
+    /** Returns whether the entry was deleted. A 404 can also mean a missing vhost, so this re-fetches the list. */
     private static boolean isGone(Invocation call, JsonNode entry, ControlClient.Response response) {
         return response.isMissing()
                 && call.client().get(LIST_PATH).values().stream()

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Commands for shovels. {@code set_parameter shovel} creates one. */
+/** Commands that delete, restart and list shovels. Shovels are created with {@code set_parameter shovel}. */
 final class ShovelVerbs {
 
     private static final List<String> COLUMNS =
             List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason");
 
-    /** Additional RabbitMQ columns. They are left out of the table, because scripts parse it by position. */
+    /** RabbitMQ columns that appear only in JSON output, because scripts parse the text table by position. */
     private static final List<String> JSON_ONLY_COLUMNS = List.of(
             "termination_reason", "source_protocol", "destination_protocol", "source_queue", "destination_queue");
 

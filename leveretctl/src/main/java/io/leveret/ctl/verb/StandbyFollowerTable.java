@@ -15,7 +15,7 @@ final class StandbyFollowerTable {
 
     private StandbyFollowerTable() {}
 
-    /** Prints one row per follower, and one for each vhost that has no followers. */
+    /** Prints one row per follower (a passive cluster that replicates a vhost), or one for a vhost without any. */
     static void print(Invocation call, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {

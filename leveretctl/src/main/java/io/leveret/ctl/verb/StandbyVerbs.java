@@ -20,7 +20,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The {@code standby} command, which manages a passive cluster. */
+/** The {@code standby} command, which manages replication from an active cluster to a passive one. */
 final class StandbyVerbs {
     private static final List<String> COLUMNS = List.of(
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
@@ -102,7 +102,7 @@ final class StandbyVerbs {
         }
     }
 
-    /** Fetches the vhosts that belong to a cluster pair. A node running release 0.3.0 has none. */
+    /** Fetches the vhosts that are replicated between two clusters. Empty if the node runs release 0.3.0. */
     private static List<JsonNode> fetchPairedVhosts(Invocation call) {
         Response response = call.request("GET", "/standby", null);
         return response.isMissing()
@@ -131,7 +131,7 @@ final class StandbyVerbs {
         return vhosts;
     }
 
-    /** Fetches the unconverted links of release 0.3.0, which are shovels from a queue of the active cluster. */
+    /** Fetches the shovels that release 0.3.0 used for standby replication, except those of converted vhosts. */
     private static List<JsonNode> fetchLegacyLinks(Invocation call, List<JsonNode> converted) {
         List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
         return call.client().get("/parameters/shovel").values().stream()
@@ -160,7 +160,7 @@ final class StandbyVerbs {
         List<JsonNode> active =
                 paired.stream().filter(vhost -> !vhost.has("link")).toList();
         List<JsonNode> rows = call.has("followers") ? List.of() : linkRows(call, filterNonActive(paired));
-        // In quiet mode, scripts assume that every row is a passive vhost.
+        // Omit the table of active vhosts in quiet mode, where scripts assume that every row is a passive vhost.
         boolean showsFollowers = call.has("followers") || (call.isVerbose() && !active.isEmpty());
         if (!showsFollowers || !rows.isEmpty()) {
             new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Runs the steps of {@code standby verify}, and prints their results. Not thread-safe. Bound: one row per queue. */
+/** Runs {@code standby verify} and prints the results. Holds one result row per queue. Not thread-safe. */
 final class StandbyVerification {
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");

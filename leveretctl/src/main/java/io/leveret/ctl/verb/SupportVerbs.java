@@ -47,7 +47,7 @@ final class SupportVerbs {
 
     private SupportVerbs() {}
 
-    /** Returns the commands. {@code verbs} supplies all CLI commands, several of which {@code report} runs. */
+    /** Returns the support commands. {@code verbs} supplies all CLI commands, for {@code report} to run. */
     static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
                 Verb.of(
@@ -98,7 +98,7 @@ final class SupportVerbs {
                         .withArguments("<directory>"));
     }
 
-    /** Checks that the broker is running, then prints the message, and the value unless it is empty. */
+    /** Checks that the broker is running, then prints the message followed by the value, if there is one. */
     private static void printValue(Invocation call, String message, String value) {
         call.announce(message);
         if (call.isJson()) {
@@ -133,7 +133,8 @@ final class SupportVerbs {
                             call.err(),
                             call.env(),
                             call.rawEnv()));
-            // Reports are shared, so redact passwords. JSON has no spaces, so each string is redacted separately.
+            // Redact passwords, because reports are shared with others. Split at quotes first, so that a match cannot
+            // span several strings in JSON output.
             call.print(Stream.of(buf.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
                     .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))
                     .collect(Collectors.joining("\"")));

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that show a node's thread activity. They compare samples, so the node needs no state. */
+/** Commands that show a node's thread activity. The CLI compares thread dumps, so the node keeps no state. */
 final class ThreadVerbs {
     private static final int SAMPLE_SECONDS = 5;
     private static final int ROWS_ON_SCREEN = 20;
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
     private static final String EVENT_LOOP_PREFIX = "leveret-loop";
 
-    /** Frames in which a thread is idle although Java reports it as runnable. The last one is the sampler. */
+    /** Top stack frames of threads that Java reports as runnable, but that are idle or taking the thread dump. */
     private static final Pattern IDLE_FRAME =
             Pattern.compile("(?i)poll|\\.accept|\\.waitFor|SocketDispatcher\\.read|dumpThreads");
 
@@ -138,7 +138,7 @@ final class ThreadVerbs {
         call.printResult(text.toString(), ValueFormatter.NODES.arrayNode().addAll(suspects.values()));
     }
 
-    /** Returns whether the thread has work. Most waiting threads are idle, but an event loop must never wait. */
+    /** Returns whether the thread is busy or stuck. A waiting thread counts only if deadlocked or an event loop. */
     private static boolean hasWork(JsonNode thread) {
         String topFrame = thread.path("stack").path(0).asString("");
         return switch (thread.path("state").asString("")) {

@@ -58,8 +58,8 @@ final class UpgradeVerbs {
     }
 
     /**
-     * Waits until a health check passes. A permanent failure, such as in a two-node cluster, only causes a warning,
-     * because waiting would not make the stop safer and the script should continue.
+     * Waits until a health check passes. If it can never pass, as in a two-node cluster, this only prints a warning:
+     * waiting would not make it safer to stop the node, so the upgrade script should continue.
      */
     private static void awaitHealthCheck(Invocation call, String condition, String check) {
         int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);

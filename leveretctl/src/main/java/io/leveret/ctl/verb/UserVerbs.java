@@ -94,7 +94,7 @@ final class UserVerbs {
         return user;
     }
 
-    /** Returns the password from the given argument, or reads it from standard input if that is absent. */
+    /** Returns the password argument at the given index, or reads the password from stdin if it was omitted. */
     private static String readPassword(Invocation call, int index) {
         if (call.args().size() > index) {
             return call.arg(index);
@@ -151,7 +151,7 @@ final class UserVerbs {
         call.printOutcome("Success");
     }
 
-    /** Returns the user, or null for wrong credentials. Throws if they cannot be verified, e.g. when throttled. */
+    /** Returns the user, or null for wrong credentials. Throws if the check itself fails, e.g. when throttled. */
     static @Nullable JsonNode verifyCredentials(Invocation call, String user, String password) {
         Response response =
                 call.request("POST", "/authenticate?by=operator&with=password", credentials(user, password));

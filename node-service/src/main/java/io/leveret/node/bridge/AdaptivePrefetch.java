@@ -1,17 +1,20 @@
 package io.leveret.node.bridge;
 
 /**
- * Adapts the prefetch at a remote broker to the message size. AMQP limits messages rather than bytes, so large messages
- * get a smaller prefetch, which keeps them out of the {@link Spool}. One thread records sizes, and another reads the
- * estimate.
+ * Adapts the prefetch at a remote broker to the message size. AMQP limits the number of messages rather than bytes, so
+ * large messages get a smaller prefetch, to avoid overflowing to the disk {@link Spool}. One thread records sizes, and
+ * another reads the estimate.
  */
 final class AdaptivePrefetch {
     /** The prefetch to use before any message size is known. */
     static final int INITIAL_PREFETCH = 10;
 
-    /** Minimum byte budget. With thousands of bridges most are idle, so busy ones may exceed their fair share. */
+    /**
+     * Minimum number of bytes that a bridge may prefetch. With thousands of bridges this exceeds a fair share of the
+     * memory, which is acceptable because most of them are idle.
+     */
     private static final long MIN_BUDGET_BYTES = 1 << 20;
-    /** Minimum factor for a change of prefetch. A change requires a new consumer, so small ones are skipped. */
+    /** Minimum factor by which the prefetch must change, because each change requires a new consumer. */
     private static final int MIN_CHANGE_FACTOR = 2;
 
     private final int maxPrefetch;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs one bridge on this node, and reconnects it after failures:
+ * Runs one bridge (a shovel, federation link or migration transfer) on this node, and reconnects it after failures:
  *
  * <pre>
  *  ┌──────────────────────────────────────────────────────────┐
@@ -42,7 +42,7 @@ final class Bridge implements BridgeRun.Owner {
     private final BlockingThread thread;
     private final BridgeProgress progress;
     private final Set<String> loggedWarnings = new HashSet<>();
-    /** Written only by the bridge's thread. */
+    /** The current connection attempt or session, or null if there is none. Written only by the bridge's thread. */
     private volatile @Nullable BridgeRun run;
 
     private @Nullable Cancellable reconnectTimer;
@@ -52,7 +52,10 @@ final class Bridge implements BridgeRun.Owner {
 
     private final Runnable consumersGoneCallback = this::recheckDemand;
 
-    /** {@code timers} schedules reconnects. {@code onCompleted} runs when the bridge reaches its message limit. */
+    /**
+     * Creates a bridge. {@code timers} schedules reconnects, and {@code onCompleted} runs when the bridge has
+     * transferred its configured number of messages.
+     */
     Bridge(BridgePlan plan, BridgeContext context, NodeClock clock, SerialExecutor timers, Runnable onCompleted) {
         this.plan = plan;
         this.context = context;
@@ -73,7 +76,7 @@ final class Bridge implements BridgeRun.Owner {
         return consumersGoneCallback;
     }
 
-    /** May be called from any thread. */
+    /** Returns the bridge's status tracker. May be called from any thread. */
     BridgeProgress progress() {
         return progress;
     }
@@ -82,7 +85,7 @@ final class Bridge implements BridgeRun.Owner {
         thread.execute(this::open);
     }
 
-    /** Switches to a compatible plan after this cluster's definitions have changed. May be called from any thread. */
+    /** Applies an updated, compatible configuration without reconnecting. May be called from any thread. */
     void updatePlan(BridgePlan newPlan) {
         plan = newPlan;
         if (plan.source().spec() instanceof SourceSpec.FederatedExchange) {
@@ -96,8 +99,8 @@ final class Bridge implements BridgeRun.Owner {
     }
 
     /**
-     * Closes both ends, then runs the callback. A permanent stop also deletes a federated exchange's upstream queue if
-     * so configured. May be called from any thread.
+     * Closes the source and target, then runs the callback. A permanent stop also deletes a federated exchange's
+     * upstream queue if so configured. May be called from any thread.
      */
     void stop(boolean isPermanent, Runnable onStopped) {
         thread.execute(() -> {

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines from one metadata image which bridges a node should run. A bridge with a {@link BridgePlan#colocatedQueue}
- * runs on that queue's leader node. The owners of all other bridges are recorded in the metadata, and an unassigned
- * bridge is claimed by the node that runs the fewest. Deterministic.
+ * Determines from a cluster metadata snapshot which bridges (such as shovels) a node should run. A bridge with a
+ * {@link BridgePlan#colocatedQueue} runs on that queue's leader node. The owners of all other bridges are recorded in
+ * the metadata, and an unassigned bridge goes to the node that runs the fewest. Deterministic.
  */
 record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
-    /** Returns the command that assigns a node to a bridge from {@link #tasksToClaim}. */
+    /** Returns the metadata command that assigns a bridge to this node, or to another one if this node is drained. */
     ClusterCommand claimCommand(String task, @Nullable BridgePlan plan) {
         ClusterNode delegate = findDelegate(task, plan);
         return delegate == null
@@ -30,14 +30,14 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
                 : new ClusterCommand.TakeTask(task, delegate.name(), delegate.boot());
     }
 
-    /** Returns whether another node should run the bridge, because this node is drained. */
+    /** Returns whether another node should run the bridge, because this node is drained for maintenance. */
     boolean isDelegated(String task, BridgePlan plan) {
         return findDelegate(task, plan) != null;
     }
 
     /**
-     * Returns the node that runs the bridge instead of this drained node, or null. A drained node still gets its share
-     * and delegates it, so that nodes of all versions compute the same shares.
+     * Returns the node that should run the bridge while this node is drained, or null. Bridges are still distributed to
+     * a drained node, which passes them on, so that nodes of all versions compute the same distribution.
      */
     private @Nullable ClusterNode findDelegate(String task, @Nullable BridgePlan plan) {
         if (plan == null || plan.isNodeLocal() || plan.colocatedQueue() != null || !image.isDraining(self)) {
@@ -62,7 +62,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
         return owner != null && owner.node().equals(self) && owner.boot() == boot;
     }
 
-    /** Distributes the unassigned bridges, and returns this node's share. Every node computes the same distribution. */
+    /** Returns the unassigned bridges that this node should take. Every node computes the same distribution. */
     List<String> tasksToClaim(Map<String, BridgePlan> plans) {
         Map<NodeName, Integer> counts = new TreeMap<>();
         for (ClusterNode node : image.nodes().values()) {
@@ -78,7 +78,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
             if (plan.colocatedQueue() != null || image.tasks().containsKey(task)) {
                 return;
             } else if (plan.isNodeLocal()) {
-                // Several nodes may claim it, but the metadata accepts only one claim.
+                // Other nodes may define the same bridge, but the cluster metadata accepts only one owner.
                 claims.add(task);
             } else if (!counts.isEmpty()) {
                 NodeName leastLoaded = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())

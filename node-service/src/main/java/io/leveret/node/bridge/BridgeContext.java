@@ -17,11 +17,11 @@ interface BridgeContext {
     void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange spec, BrokerAddress address)
             throws BridgeException;
 
-    /** Imports the source's definitions if the plan requires it. Returns the failure reason, or null. */
+    /** Imports the source cluster's definitions if the bridge syncs them. Returns the failure reason, or null. */
     @Nullable
     String importDefinitions(BridgePlan plan);
 
-    /** Checks the permissions of the bridge's creator. Returns the reason for a refusal, or null if it may run. */
+    /** Checks the permissions of the user who created the bridge. Returns why it may not run, or null if it may. */
     @Nullable
     String refusalReason(BridgePlan plan);
 

@@ -42,9 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the bridges that {@link BridgeAssignment} assigns to this node, so that each runs on exactly one
- * node. A bridge keeps running until it is removed, or its node is drained, stops, fails or loses the majority. Owned
- * by one executor; the public methods are thread-safe.
+ * Starts and stops the bridges (such as shovels) that {@link BridgeAssignment} assigns to this node, so that each runs
+ * on exactly one node. A bridge runs until it is removed, or its node is drained, stops, fails or loses contact with
+ * the cluster majority. Owned by one executor; the public methods are thread-safe.
  */
 public final class BridgeManager implements MetadataListener, MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeManager.class);
@@ -81,9 +81,9 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private final Spool spool;
     private final PeriodicTaskRunner migrationSync;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
-    /** The tasks in {@link #running} whose bridges are stopping. */
+    /** Keys of the bridges in {@link #running} that are being stopped. */
     private final Set<String> stopping = new HashSet<>();
-    /** The tasks for which a proposal is in flight. */
+    /** Keys of the bridges for which an ownership change has been proposed to Raft and is still in flight. */
     private final Set<String> pendingProposals = new HashSet<>();
 
     private final PlanningFailureLogger failureLog = new PlanningFailureLogger();
@@ -114,7 +114,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 executor);
     }
 
-    /** A bridge on this node, with its progress and unacked message count as of {@code atMillis} (epoch time). */
+    /** A bridge on this node, with its status and unacked message count at the epoch time {@code atMillis}. */
     public record RunningBridge(
             String task, BridgePlan plan, BridgeProgress.Snapshot progress, int unackedCount, long atMillis) {}
 
@@ -127,7 +127,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         return migrationSync;
     }
 
-    /** Returns the bridge kind of each definition in the cluster for which planning has failed. */
+    /** Returns the kind of each bridge definition in the cluster that could not be turned into a runnable plan. */
     public List<BridgePlan.Kind> unplannedKinds() {
         return unplannedKinds;
     }
@@ -158,8 +158,8 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     /**
-     * Returns whether the bridge is part of a migration (only those read existing queues) and can be suspended. An
-     * auto-delete queue cannot, because it would be deleted with the bridge's consumer.
+     * Returns whether the bridge can be suspended. Only migration bridges can, and only they read an existing queue. An
+     * auto-delete queue is excluded, because cancelling the bridge's consumer would delete it.
      */
     public static boolean isSuspendable(BridgePlan plan) {
         return plan.source().spec() instanceof SourceSpec.ExistingQueue queue && !queue.isAutoDelete();
@@ -183,7 +183,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         importer = newImporter;
     }
 
-    /** Starts running bridges. Called once this node serves clients. */
+    /** Starts the bridges assigned to this node. Called once the node is ready to serve clients. */
     public void start() {
         spool.clear();
         deps.store().addListener((MetadataListener) this);
@@ -224,7 +224,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         }
     }
 
-    /** Queues a reconciliation. It visits all bridges, so changes that arrive before it starts are coalesced. */
+    /** Queues a call to {@link #reconcile} unless one is already queued, since each call checks all bridges. */
     private void queueReconcile() {
         if (isReconcileQueued.compareAndSet(false, true)) {
             executor.execute(() -> {
@@ -290,7 +290,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         return (resumeTimer == null || !isSuspendable(plan)) && assignment.isOwnedLocally(task, plan);
     }
 
-    /** Returns the number of bridges that still run on this drained node, although another node can take them over. */
+    /** Returns how many bridges are still to be moved from this node to others while it is drained for maintenance. */
     public long pendingHandoverCount() {
         BridgeAssignment assignment = currentAssignment();
         return running.entrySet().stream()
@@ -409,7 +409,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 executor);
     }
 
-    /** Returns the node that owns a bridge's task in the metadata, or null if it is unassigned. */
+    /** Returns the node to which the cluster metadata assigns the bridge, or null if it is unassigned. */
     public @Nullable NodeName owner(String task) {
         TaskOwner owner = deps.store().cluster().tasks().get(task);
         return owner == null ? null : owner.node();

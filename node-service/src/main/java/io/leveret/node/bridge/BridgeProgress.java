@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the status of a bridge. Written by the bridge's thread, and readable from any thread. */
 public final class BridgeProgress {
-    /** The bridge states, as named in the API. */
+    /** The states of a bridge, as named in the HTTP API. */
     public enum State {
         STARTING,
         RUNNING,
@@ -27,7 +27,7 @@ public final class BridgeProgress {
      * @param lastTransferMillis the time of the last transfer; 0 if there was none
      * @param unroutable the number of messages that reached no queue at the target
      * @param isIdle whether there is nothing to transfer: no consumer is waiting, or the source queue does not exist
-     * @param remaining the number of messages still to transfer; negative unless the source is a standby queue
+     * @param remaining the number of messages still to transfer; negative unless the bridge feeds a standby cluster
      * @param caughtUpToMillis the time, in epoch milliseconds, up to which all publishes were transferred; 0 if unknown
      */
     public record Snapshot(
@@ -43,7 +43,7 @@ public final class BridgeProgress {
             boolean isIdle,
             long remaining,
             long caughtUpToMillis) {
-        /** Returns whether the last attempt failed in a way that needs an operator's attention. */
+        /** Returns whether the bridge is not running because of a failure that needs an operator's attention. */
         public boolean isDown() {
             return state != State.RUNNING && reason != null && !isIdle;
         }
@@ -111,7 +111,7 @@ public final class BridgeProgress {
         setIdle(wasIdle);
     }
 
-    /** @param problem a problem that does not stop the bridge; null if there is none */
+    /** Marks the bridge as running. {@code problem} describes a non-fatal problem, and is null if there is none. */
     void markRunning(BrokerAddress newSource, BrokerAddress newTarget, @Nullable String problem) {
         transitionTo(State.RUNNING, problem, newSource, newTarget);
     }
@@ -179,7 +179,7 @@ public final class BridgeProgress {
         snapshot = buildSnapshot();
     }
 
-    /** @param newCaughtUpToMillis 0 to keep the previous value */
+    /** Updates the backlog and replication lag. A {@code newCaughtUpToMillis} of 0 keeps the previous value. */
     void updateLag(long newRemaining, long newCaughtUpToMillis) {
         remaining = newRemaining;
         caughtUpToMillis = newCaughtUpToMillis == 0 ? caughtUpToMillis : newCaughtUpToMillis;

@@ -28,37 +28,43 @@ import org.slf4j.LoggerFactory;
 final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeRun.class);
     private static final long MAX_RETRY_SECONDS = 60;
-    /** Intervals at which an on-demand bridge polls its target, with and without consumers respectively. */
+    /** Interval for polling the target queue's demand while it has consumers. Otherwise the idle interval applies. */
     private static final long DEMAND_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long IDLE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Initial delay before republishing a refused message. Doubles up to a minute, or a second for cheap retries. */
+    /**
+     * Initial backoff for republishing a refused message. It doubles up to one minute, or up to one second if the
+     * target reports that a retry is cheap and causes no duplicates.
+     */
     private static final long INITIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Time after which a wait for memory is reported. */
+    /** How long a bridge may wait for memory before it is reported as stalled. */
     private static final long STARVATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Interval between imports of the source's definitions. The longer one applies after a failure. */
+    /** Interval between imports of the source cluster's definitions. After a failure, the retry interval applies. */
     private static final int IMPORT_INTERVAL_SECONDS = 10;
 
     private static final int IMPORT_RETRY_SECONDS = 60;
 
-    /** The bridge that owns this run, and outlives it. */
+    /** Callbacks to the {@link Bridge}, which outlives its individual runs (connection attempts). */
     interface Owner {
-        /** Returns the current plan. May be called from any thread. */
+        /** Returns the bridge's current configuration. May be called from any thread. */
         BridgePlan plan();
 
-        /** Returns the same callback for all runs, because the target queue retains it. Thread-safe. */
+        /**
+         * Returns the callback for when the target queue loses its last consumer. All runs share one instance, because
+         * the queue retains it. Thread-safe.
+         */
         Runnable consumersGoneCallback();
 
-        /** Logs a warning about the URIs, unless an earlier run has already logged it. */
+        /** Logs a warning about the bridge's URIs, unless it was already logged before a reconnect. */
         void warnOnce(String warning);
 
-        /** Called when a run fails. Closes the run, unless it is already closed. */
+        /** Called when a run (one connection attempt) of the bridge fails. Closes the run if it is still open. */
         void onRunFailed(BridgeRun failedRun, String reason);
 
-        /** Called when the message limit is reached and the last message is confirmed. Closes the run. */
+        /** Called when the bridge has reached its message limit and all messages are confirmed. Closes this run. */
         void onRunCompleted();
     }
 
@@ -81,7 +87,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     private boolean isPaused;
     private volatile boolean isClosed;
     private @Nullable String loggedStallReason;
-    /** A warning about the URIs, which is reported unless there is a more serious problem. */
+    /** A warning about the bridge's URIs, shown in its status unless there is a more serious problem. */
     private @Nullable String uriWarning;
 
     private boolean hasTransferred;
@@ -90,7 +96,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     private long starvationSequence;
 
     private boolean isStarvationReported;
-    /** Number of messages received before the last import of definitions. The queues for those messages exist. */
+    /** Number of messages received before the last definitions import, which has thus created their queues. */
     private long receivedBeforeImport;
 
     private int secondsUntilImport = IMPORT_INTERVAL_SECONDS;
@@ -127,7 +133,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** Checks the target's demand again. May be called from any thread. */
+    /** Checks again whether consumers of the target queue need messages. May be called from any thread. */
     void recheckDemand() {
         if (transfer != null) {
             pollDemand(false);
@@ -146,7 +152,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
             source = context.createSource(plan(), address);
             opened[0] = source.open(this, isPaused);
         });
-        // Deliveries are queued for this thread, so none is processed before the transfer exists.
+        // Deliveries are queued to this thread, so none is processed before the fields below are initialised.
         transformer = plan().transformer(new BridgeEndpoints(
                 context.clusterName(), sourceAddress, opened[0].clusterName(), targetAddress));
         long limit = plan().source().messageLimit();
@@ -206,7 +212,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
         String error = importDefinitions();
         if (error != null) {
-            // Leave the message at its source until it is known whether its queue exists.
+            // Fail, so that the message stays at the source: without the import, its queue may be missing here.
             onFailure(error);
         }
         return error == null;
@@ -254,7 +260,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** Polls the target's demand without using the bridge's thread, which only exists while it has work. */
+    /** Polls whether the target queue needs messages. Uses timers, so that an idle bridge needs no thread. */
     private void pollDemand(boolean isRepeating) {
         Target current = Objects.requireNonNull(target);
         current.queryDemand(owner.consumersGoneCallback())
@@ -269,7 +275,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
                 }));
     }
 
-    /** Pauses or resumes the source according to the demand. Runs on the timer executor. */
+    /** Pauses or resumes the source depending on whether the target needs messages. Runs on the timer executor. */
     private void applyDemand(QueueDemand demand) {
         boolean shouldPause = !demandRule.update(demand) && !plan().isDraining() && !wouldPauseDeleteQueue();
         if (shouldPause != isPaused) {
@@ -281,7 +287,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** Returns whether pausing would delete the source: it cancels the consumer, which deletes an auto-delete queue. */
+    /** Returns whether the source is an auto-delete queue, which pausing would delete by cancelling the consumer. */
     private boolean wouldPauseDeleteQueue() {
         return !isPaused && plan().source().spec() instanceof SourceSpec.ExistingQueue queue && queue.isAutoDelete();
     }

@@ -16,23 +16,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a remote broker's deliveries to the bridge in order. A body that does not fit into the {@link MessagePool} is
- * written to the {@link Spool}, because a broker closes a connection that is not being read, and other bridges may
- * share that connection. Thread-safe. Bound: the prefetch of the source.
+ * written to the disk {@link Spool}. Reading cannot pause, because the broker would close the connection, which other
+ * bridges may share. Holds at most as many messages as the source's prefetch allows. Thread-safe.
  */
 final class DeliveryReceiver implements MessagePool.Holder {
     /** Estimated memory overhead of a message: its wrapper objects, exchange name and routing key. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
-    /** Maximum wait for capacity. Freed disk space is not signalled, and the waiting thread must send heartbeats. */
+    /**
+     * Maximum time to wait for memory or spool space before retrying. Kept short, because freed disk space is not
+     * signalled, and the waiting thread must also send heartbeats.
+     */
     private static final long MAX_CAPACITY_WAIT_MILLIS = 100;
 
-    /** Released when capacity may have become available for a waiting delivery. */
+    /** Released when memory or spool space may have become available for a waiting delivery. */
     private final Semaphore capacitySignal = new Semaphore(0);
 
     private final Source.Listener listener;
     private final Spool spool;
     private final MessagePool.Share memory;
-    /** Guarded by this, like the fields below. */
+    /** Memory reserved for each unacked delivery. This and the following fields are guarded by {@code this}. */
     private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
 
     private final Queue<Spool.Entry> spooled = new ArrayDeque<>();
@@ -167,7 +170,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         }
     }
 
-    /** Closes this receiver. No later message may be passed on, because its ack would also cover the missing one. */
+    /** Closes the receiver after a disk error, since a cumulative ack of a later message would cover the lost one. */
     private void fail(IOException cause) {
         close();
         listener.onFailure("cannot buffer a message in the data directory: " + Causes.describe(cause));
@@ -177,7 +180,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         memory.release(unackedSizes.acknowledge(tag, isMultiple));
     }
 
-    /** Returns the number of spooled deliveries, which have not been passed to the bridge yet. */
+    /** Returns the number of deliveries that are buffered on disk and have not been passed to the bridge yet. */
     synchronized int spooledCount() {
         return spooled.size();
     }

@@ -8,7 +8,7 @@ import java.util.Deque;
  * and compares that with the number transferred. Used for one run of a bridge. Deterministic.
  */
 final class LagTracker {
-    /** At one sample per second, this covers over two hours. Beyond that, the reported lag keeps growing. */
+    /** Over two hours of samples at one per second. While the buffer is full, the reported lag keeps growing. */
     private static final int MAX_SAMPLES = 10_000;
 
     private record Sample(long atMillis, long total) {}
@@ -39,7 +39,7 @@ final class LagTracker {
     long sample(long nowMillis, long backlog) {
         long total = received + backlog;
         while (!samples.isEmpty() && samples.getLast().total() > total) {
-            // The queue was full, and has dropped messages.
+            // The total has decreased, so the source queue has overflowed and dropped messages.
             samples.removeLast();
         }
         if (lastSampleMillis != 0 && samples.size() < MAX_SAMPLES) {

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives local sources and targets access to this node, where they publish and consume without a connection. The owner
- * ids of their exclusive queues start with {@code ownerPrefix}, which is {@code <node>/<boot>}. The executor is an
+ * Lets bridges publish and consume on this node directly, without an AMQP connection. The owner ids of their exclusive
+ * queues start with {@code ownerPrefix}, which consists of the node name and its restart counter. The executor is an
  * event loop.
  */
 record LocalBroker(

@@ -132,7 +132,7 @@ final class LocalSource implements Source {
         private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
         private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
-        /** Size of the last delivery. It serves as an estimate for the next, whose size the queue does not expose. */
+        /** Size of the last delivery, used as an estimate because the size of the next message is unknown. */
         private volatile int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
         private volatile boolean isPaused;
@@ -152,7 +152,7 @@ final class LocalSource implements Source {
             } else if (isPaused) {
                 newSubscription.pause();
             } else {
-                // Memory may have become available before the subscription was established.
+                // Resume now, in case a notification of free memory arrived before the subscription existed.
                 newSubscription.resume();
             }
         }

@@ -40,7 +40,7 @@ final class LocalTarget implements Target {
     private final BridgePlan plan;
     private final BrokerAddress address;
     private final ConfirmAggregator confirms;
-    /** Memory for publishes in flight. Without confirms, the source releases a message before the queues respond. */
+    /** Memory for in-flight publishes. Needed without confirms, where the source frees a message's memory early. */
     private final MessagePool.Share inFlightMemory;
 
     private final AtomicInteger inFlightCount = new AtomicInteger();
@@ -59,7 +59,7 @@ final class LocalTarget implements Target {
         this.plan = plan;
         this.address = address;
         this.inFlightMemory = memory.share(MessagePool.Use.BRIDGES);
-        // The source redelivers unacknowledged messages to the next run of this bridge.
+        // With confirms, the source redelivers unacked messages after a reconnect, so they need no resending here.
         this.confirms = broker.vhosts().newPublisher(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
     }
 
@@ -122,7 +122,7 @@ final class LocalTarget implements Target {
         RoutedMessage retry = pendingRetries.remove(tag);
         RoutedMessage routed;
         try {
-            // Route again if a queue was deleted, since it may have been redeclared with a higher limit.
+            // Route a retry again if one of its queues was deleted, as it may have been redeclared with a higher limit.
             routed = retry != null && retry.queues().stream().noneMatch(QueueHandle::isDeleted)
                     ? retry
                     : route(tag, message);
@@ -133,7 +133,7 @@ final class LocalTarget implements Target {
             if (plan.targetDeclarations().steps().isEmpty()) {
                 listener().onRefused(List.of(tag), String.valueOf(e.getMessage()), true);
             } else {
-                // The next run declares the missing objects.
+                // Fail the bridge, because reconnecting runs its declarations again and creates the missing objects.
                 listener().onFailure(String.valueOf(e.getMessage()));
             }
             return;
@@ -161,7 +161,7 @@ final class LocalTarget implements Target {
                 }));
     }
 
-    /** One message is always allowed, because its source has already reserved memory for it. */
+    /** Always allows one message in flight, because the source has already reserved memory for that message. */
     @Override
     public boolean isWritable() {
         return inFlightCount.get() == 0 || inFlightMemory.fits(lastMessageBytes);
@@ -178,7 +178,7 @@ final class LocalTarget implements Target {
         return routed.destinationCount() == 0 && listener().refreshDefinitionsFor(tag) ? admit(message, queue) : routed;
     }
 
-    /** Routes a message. Blocks the bridge's thread while this node's definitions may be stale. */
+    /** Routes a message. Blocks the bridge's thread while this node's copy of the cluster metadata may be stale. */
     private RoutedMessage admit(Message message, @Nullable QueueHandle queue) throws BridgeException {
         while (true) {
             try {
@@ -212,7 +212,7 @@ final class LocalTarget implements Target {
 
     private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
         String targetQueue = plan.target().queue();
-        // A deleted queue confirms what it drops. On a retry, treat that as a refusal to route the message again.
+        // A deleted queue confirms and drops messages. On a retry, count that as a refusal so that routing is redone.
         List<QueueHandle> failed = isRetry && targetQueue == null
                 ? routed.queues().stream()
                         .filter(handle -> handle.isDeleted() || refusing.contains(handle))

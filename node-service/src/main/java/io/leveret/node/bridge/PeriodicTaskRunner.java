@@ -37,7 +37,7 @@ public final class PeriodicTaskRunner {
         task = newTask;
     }
 
-    /** @param isEnabled evaluated on the timer executor before each run */
+    /** Starts the schedule. {@code isEnabled} is evaluated on the timer executor before each run. */
     void start(BooleanSupplier isEnabled) {
         timers.schedule(
                 () -> {

@@ -6,14 +6,14 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each planning failure only once, although bridges are replanned on every change. Not thread-safe. */
+/** Logs each invalid bridge definition only once, although all are re-evaluated on every change. Not thread-safe. */
 final class PlanningFailureLogger {
     private static final Logger LOG = LoggerFactory.getLogger(PlanningFailureLogger.class);
 
     /** Maximum number of failures logged per pass, since one invalid definition can affect every queue. */
     private static final int MAX_LOGGED = 10;
 
-    /** The failure reasons from the previous planning pass. */
+    /** The failure reason for each bridge definition in the previous call, used to suppress repeated log messages. */
     private Map<Plans.Subject, String> lastReasons = Map.of();
 
     void logNewFailures(Plans plans) {

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of connections to remote brokers. Sources and targets with the same address and connection name share
- * connections, because a migration has thousands of them. Thread-safe; opening a connection blocks.
+ * connections, because a migration may run thousands of bridges. Thread-safe; opening a connection blocks.
  */
 public final class RemoteConnections {
-    /** Each source or target uses one channel, and briefly a second one for declarations. */
+    /** Channels reserved per bridge source or target: one for messages, and a temporary one for declarations. */
     private static final int CHANNELS_PER_LEASE = 2;
 
     private final int maxMessageBytes;
@@ -57,7 +57,7 @@ public final class RemoteConnections {
             return connection.isCompletedExceptionally() ? null : connection.getNow(null);
         }
 
-        /** Returns whether another lease may fit. The channel limit is only known after the handshake. */
+        /** Returns whether the connection may have free channels. The limit is unknown until the handshake ends. */
         boolean mayHaveCapacity() {
             RemoteBrokerConnection established = connectionOrNull();
             return established == null
@@ -80,7 +80,7 @@ public final class RemoteConnections {
             return connection;
         }
 
-        /** Releases the lease, and closes the connection if it was the last. Close the channels first. */
+        /** Releases the lease, and closes the connection if it is now unused. Close all channels first. */
         @Override
         public void close() {
             synchronized (pool) {
@@ -90,7 +90,7 @@ public final class RemoteConnections {
         }
     }
 
-    /** @param name the connection name that the remote broker displays */
+    /** Leases a connection, opening one if needed. The remote broker displays {@code name} as the connection name. */
     Lease acquire(BrokerAddress address, String name) throws BridgeException {
         Key key = new Key(address, name);
         while (true) {
@@ -131,7 +131,7 @@ public final class RemoteConnections {
         } catch (ClientException e) {
             shared.connection.completeExceptionally(e);
         } finally {
-            // Do not leave other users waiting forever after an unexpected error. No effect if already complete.
+            // Unblock waiting threads after an unexpected error. This has no effect if the future is already complete.
             shared.connection.completeExceptionally(
                     new IllegalStateException("unexpected error while connecting: see the node's log"));
         }

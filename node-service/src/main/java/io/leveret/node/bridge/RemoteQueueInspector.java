@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries remote queue lengths over AMQP, which works even with statistics disabled. Blocking; not thread-safe. */
 public final class RemoteQueueInspector implements AutoCloseable {
-    /** Number of pipelined requests. A refusal closes the channel, so the requests after it are resent. */
+    /** Number of pipelined requests. An error closes the channel, so the rest of the batch is then resent. */
     private static final int BATCH_SIZE = 100;
 
     /** A queue's length, excluding unacked messages. If unknown, {@code ready} is null and {@code error} says why. */
@@ -101,7 +101,7 @@ public final class RemoteQueueInspector implements AutoCloseable {
             }
             return QueueLength.EMPTY;
         } catch (ClientException e) {
-            // A queue with a single active consumer rejects basic.get, but that response proves that it has a leader.
+            // A queue with a single active consumer rejects basic.get, but the error proves that it has a leader.
             return e.hasReplyCode(ReplyCode.RESOURCE_LOCKED) ? QueueLength.EMPTY : QueueLength.unknown(e.reason());
         }
     }

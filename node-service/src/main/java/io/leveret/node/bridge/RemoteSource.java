@@ -194,7 +194,7 @@ final class RemoteSource implements Source {
         });
     }
 
-    /** Adjusts the prefetch. It only applies to new consumers, so the consumer is replaced. */
+    /** Adapts the prefetch to the message size. A new prefetch only affects new consumers, so this resubscribes. */
     private void adjustPrefetch(String currentTag) throws ClientException {
         int newPrefetch = adaptivePrefetch.computePrefetch(prefetch, memory.fairShareBytes(MessagePool.Use.BRIDGES));
         if (newPrefetch != prefetch) {
@@ -229,7 +229,7 @@ final class RemoteSource implements Source {
 
     @Override
     public void close() {
-        // Close the receiver first: it may be blocking the connection's reader, which is needed to close the channel.
+        // Close the receiver first, since it may be blocking the reader thread that must process channel.close-ok.
         if (receiver != null) {
             receiver.close();
         }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteTarget implements Target {
     private static final QueueDemand CONSTANT_DEMAND = new QueueDemand(0, 1, true);
 
-    /** Limit on unsent bytes when confirms are off. With confirms, the source's memory reservation bounds them. */
+    /** Limit on unsent bytes without confirms. With confirms, the memory reserved for deliveries is the limit. */
     private static final long MAX_UNSENT_BYTES = 64 << 10;
 
     private final RemoteConnections connections;
@@ -47,7 +47,7 @@ final class RemoteTarget implements Target {
 
     @Override
     public void open(Listener listener) throws BridgeException {
-        // RabbitMQ stops reading a blocked connection, including its acks, so publishers use a separate one.
+        // RabbitMQ stops reading from a blocked connection, even acks, so publish on a separate connection.
         RemoteConnections.Lease newLease = connections.acquire(address, plan.connectionName() + " (publisher)");
         lease = newLease;
         try {
@@ -95,7 +95,7 @@ final class RemoteTarget implements Target {
 
         void publish(long tag, Message message) {
             if (message.header().length > channel.maxPropertyBytes()) {
-                // Sending it would make the remote broker close the connection, with all its channels.
+                // Such a message would make the remote broker close the connection, with all its channels.
                 listener.onRefused(
                         List.of(tag), "the properties of a message exceed the remote broker's frame_max", false);
             } else if (!usesConfirms || trackPublish(tag)) {
@@ -103,7 +103,7 @@ final class RemoteTarget implements Target {
             }
         }
 
-        /** Registers a publish as unconfirmed. If the channel is closed, refuses it instead and returns false. */
+        /** Tracks a publish until it is confirmed. If the channel is closed, reports a refusal and returns false. */
         private synchronized boolean trackPublish(long tag) {
             if (closeReason == null) {
                 unconfirmed.put(++lastSequence, tag);
@@ -144,14 +144,14 @@ final class RemoteTarget implements Target {
             listener.onBlockedChanged(isBlocked);
         }
 
-        /** A broker refuses an oversized or unauthorized message by closing the channel. */
+        /** Treats a channel error as a refusal, since that is how brokers reject oversized or forbidden messages. */
         @Override
         public synchronized void onChannelClosed(ClientException cause) {
             closeReason = cause.reason();
             boolean willRedeclare = cause.hasReplyCode(ReplyCode.NOT_FOUND)
                     && !plan.targetDeclarations().steps().isEmpty();
             if (cause.isChannelError() && !unconfirmed.isEmpty() && !willRedeclare) {
-                // A closed channel is not notified when the alarm clears, so unblock now.
+                // A closed channel never receives the broker's "unblocked" notification, so unblock now.
                 listener.onBlockedChanged(false);
                 listener.onRefused(removeUnconfirmed(lastSequence, true), cause.reason(), false);
             } else {
@@ -167,7 +167,7 @@ final class RemoteTarget implements Target {
     @Override
     public void publish(long tag, Message message, boolean isPossibleDuplicate) {
         PublishChannel current = Objects.requireNonNull(publishChannel, "not open");
-        // Only a retry reopens the channel, so that later messages cannot overtake the refused ones.
+        // Reopen a closed channel only for a retry, so that later messages cannot overtake the refused ones.
         if (isPossibleDuplicate && current.isClosed()) {
             try {
                 current = new PublishChannel(Objects.requireNonNull(lease).connection(), current.listener);

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Declares objects at a remote broker, on a new channel per call because a refusal closes it. Not thread-safe. */
+/** Declares objects at a remote broker. Each call opens a new channel, as errors close channels. Not thread-safe. */
 final class RemoteTopology implements Topology {
     /** Matches the "not found" errors that RabbitMQ returns for a queue that exists but is unreachable. */
     private static final Pattern UNREACHABLE =
@@ -34,7 +34,7 @@ final class RemoteTopology implements Topology {
         return new QueueMethod.Declare(queue, true, false, false, false, false, toTable(Map.of()));
     }
 
-    /** Returns whether the refusal means that the object does not exist. */
+    /** Returns whether the broker's error means that the queue or exchange does not exist. */
     static boolean isNotFound(ClientException refusal) {
         return refusal.hasReplyCode(ReplyCode.NOT_FOUND)
                 && !UNREACHABLE.matcher(refusal.reason()).find();
@@ -89,7 +89,7 @@ final class RemoteTopology implements Topology {
         }
     }
 
-    /** The queue is deleted when the connection closes. */
+    /** Declares a server-named queue, which the broker deletes when the connection closes. */
     @Override
     public String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException {
         Method response = call(new QueueMethod.Declare("", false, false, true, false, false, toTable(arguments)));

@@ -9,7 +9,7 @@ interface Source {
     interface Listener {
         void onMessage(SourceMessage message);
 
-        /** Called for a delivery that this node cannot accept. It stays at the source, as do all later ones. */
+        /** Called for a delivery that this node cannot accept. That message and all later ones stay at the source. */
         void onUndeliverable(long tag, String reason);
 
         /** Called with true when other bridges hold all the memory, and with false when memory is available again. */
@@ -22,10 +22,10 @@ interface Source {
         void onFailure(String reason);
     }
 
-    /** The queue length at the time of opening, and the cluster name that the broker reports (empty if none). */
+    /** The source queue's length when it was opened, and the cluster name that its broker reports (empty if none). */
     record OpenResult(long messageCount, String clusterName) {}
 
-    /** Declares the source, and starts delivering unless paused. Releases all resources if it fails. */
+    /** Declares the source queue, and starts consuming unless paused. Releases all resources on failure. */
     OpenResult open(Listener listener, boolean isPaused) throws BridgeException;
 
     /** Returns the number of ready messages in the queue, excluding those already delivered. */
@@ -36,7 +36,7 @@ interface Source {
         return 0;
     }
 
-    /** Pauses or resumes deliveries. Those already in flight still arrive. */
+    /** Pauses or resumes deliveries. Messages that are already in flight still arrive. */
     void setPaused(boolean isPaused);
 
     /** @param isMultiple whether all earlier messages are acknowledged as well */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The queue that a source consumes. {@code bindingSync} is null unless the source is a federated exchange. */
 record SourceQueue(String name, @Nullable UpstreamBindingSync bindingSync) {
-    /** @param bindings returns the currently desired upstream bindings for the relay with a given suffix */
+    /** @param bindings maps the name suffix of a federation relay exchange to the bindings that it should have */
     static SourceQueue declare(Topology topology, BridgePlan plan, Function<String, Set<UpstreamBinding>> bindings)
             throws BridgeException {
         String lastDeclaredQueue = plan.sourceDeclarations().declare(topology);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores remote deliveries that do not fit into memory, in one temporary file each. The files are never fsynced or
- * recovered, because the sources still have the messages. Thread-safe. Bound: a tenth of the free disk space.
+ * recovered, because the sources still have the messages. Thread-safe. Uses at most a tenth of the free disk space.
  */
 final class Spool {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);

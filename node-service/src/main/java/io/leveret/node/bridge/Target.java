@@ -21,19 +21,19 @@ interface Target {
          */
         void onRefused(List<Long> tags, String reason, boolean isRetryCheap);
 
-        /** Called when a message was routed to no queue. Its confirm follows. */
+        /** Called when a message was not routed to any queue. The message is still confirmed afterwards. */
         void onUnroutable();
 
         /**
-         * Imports the source's definitions when a message is unroutable in this cluster. Called on the bridge's thread.
-         * Returns whether newer definitions were imported, which may contain the message's queue.
+         * Re-imports the source cluster's definitions after a message was unroutable, as its queue may be new. Returns
+         * whether newer definitions were imported. Called on the bridge's thread.
          */
         boolean refreshDefinitionsFor(long tag);
 
         /** Called with true when the broker blocks publishes, and with false when it unblocks them. */
         void onBlockedChanged(boolean isBlocked);
 
-        /** Called when the target has caught up: see {@link Target#isWritable}. */
+        /** Called when {@link Target#isWritable} becomes true again. */
         void onWritable();
 
         /** Called when the target has failed, and can no longer confirm publishes. */
@@ -43,10 +43,10 @@ interface Target {
     /** Opens the target. Releases all resources if it fails. */
     void open(Listener listener) throws BridgeException;
 
-    /** Publishes a message under its source delivery tag, which stays the same for a retry. */
+    /** Publishes a message. The tag is the message's delivery tag at the source, and is reused for retries. */
     void publish(long tag, Message message, boolean isPossibleDuplicate);
 
-    /** Returns whether a bridge without confirms may publish more. If not, {@link Listener#onWritable} follows. */
+    /** Returns whether a bridge without confirms may publish. If not, {@link Listener#onWritable} is called later. */
     boolean isWritable();
 
     /** Returns whether any publishes are still waiting to be written to a remote broker. */

@@ -7,11 +7,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Decides when each message is published, and when it is acknowledged at its source. An instance serves one run of a
- * bridge: after a failure, the source redelivers the unacknowledged messages. A refused message is held and republished
- * rather than requeued, because each requeue counts against the delivery limit of a quorum queue. Deterministic.
+ * Decides when each message is published, and when it is acknowledged at its source. A bridge creates a new instance
+ * after each failure, and the source then redelivers the unacknowledged messages. A refused message is held and
+ * republished rather than requeued, because each requeue counts against the delivery limit of a quorum queue.
+ * Deterministic.
  *
- * <p>Bound: the source's prefetch, since each unacknowledged message is held at most once.
+ * <p>Memory is limited by the source's prefetch, since each unacknowledged message is held at most once.
  */
 final class Transfer {
     /** Number of messages published one by one after a refusal, so that a second refusal cannot reorder them. */
@@ -19,7 +20,7 @@ final class Transfer {
 
     /** Performs the publishes and acks on behalf of the transfer. */
     interface Actions {
-        /** Returns whether the target accepts more. If not, {@link Transfer#publishPending} runs once it does. */
+        /** Returns whether the target can take a message. If not, {@link Transfer#publishPending} is called later. */
         boolean isWritable();
 
         void publish(SourceMessage message);
@@ -54,7 +55,7 @@ final class Transfer {
         publishPending();
     }
 
-    /** Called for a delivery that cannot be published. No later message may overtake it. */
+    /** Called for a delivery that cannot be published. No later messages are published, to preserve the order. */
     void onUndeliverable(long tag) {
         stuckTag = Math.min(stuckTag, tag);
     }
@@ -154,7 +155,7 @@ final class Transfer {
         return remaining == 0 && unconfirmed.isEmpty() && firstTag(waiting) > lastPublishedTag;
     }
 
-    /** Returns the number of messages that this run has published, excluding retries. */
+    /** Returns the number of messages that this transfer has published, excluding retries. */
     long publishedCount() {
         return publishedCount;
     }

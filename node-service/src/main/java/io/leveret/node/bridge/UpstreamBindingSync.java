@@ -21,7 +21,7 @@ import java.util.function.Function;
  * </pre>
  */
 final class UpstreamBindingSync {
-    /** Three suffixes are needed, because a failure may leave two relays behind. */
+    /** Name suffixes for the relay exchange. Three are needed, because a failure may leave two old relays behind. */
     private static final List<String> SUFFIXES = List.of("A", "B", "C");
 
     private static final Map<String, Object> RELAY_ARGUMENTS = Map.of("x-internal-purpose", "federation");
@@ -33,7 +33,7 @@ final class UpstreamBindingSync {
     private final Set<UpstreamBinding> currentBindings = new HashSet<>();
     private String suffix = "";
 
-    /** @param bindings returns the currently desired bindings for the relay with a given suffix */
+    /** @param bindings maps the name suffix of a relay exchange to the bindings that it should have */
     UpstreamBindingSync(
             Topology topology, SourceSpec.FederatedExchange spec, Function<String, Set<UpstreamBinding>> bindings) {
         this.topology = topology;
@@ -46,8 +46,8 @@ final class UpstreamBindingSync {
     }
 
     /**
-     * Declares and binds the queue. The old and the new relay briefly coexist, but this causes no duplicates, because a
-     * broker routes a message to each queue only once.
+     * Declares and binds the upstream queue. The old and the new relay exchange briefly coexist, but this causes no
+     * duplicates, because a broker routes a message to each queue only once.
      */
     void open() throws BridgeException {
         if (!topology.hasExchange(spec.exchange())) {

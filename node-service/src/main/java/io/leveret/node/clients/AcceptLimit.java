@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AcceptLimit {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptLimit.class);
-    /** File descriptors reserved for the journal, the metadata, the links, the control port and libraries. */
+    /** File descriptors reserved for the journal, metadata, inter-node links, the control port and libraries. */
     private static final long MAX_RESERVED_DESCRIPTORS = 1_024;
 
     private final long maxSockets;

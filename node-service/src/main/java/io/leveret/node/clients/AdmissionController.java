@@ -31,18 +31,19 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A permit is counted as pending before this node queries the other nodes' counts. Of two requests for the last permit,
- * at least one therefore sees the other, and a limit is never exceeded. If only pending permits prevent a grant, the
- * request is retried, up to {@link #MAX_ATTEMPTS} attempts. Other nodes are not queried unless a limit is set.
+ * at least one therefore sees the other, and a limit is never exceeded. If the limit is only reached by counting
+ * pending permits, the request is retried, up to {@link #MAX_ATTEMPTS} attempts. Other nodes are not queried unless a
+ * limit is set.
  */
 public final class AdmissionController {
     static final int MAX_ATTEMPTS = 8;
     private static final long MIN_RETRY_MILLIS = 10;
     private static final int RETRY_JITTER_MILLIS = 50;
-    /** Coprime with the jitter range, so that successive delays differ. */
+    /** Increment of the retry jitter. Coprime with {@link #RETRY_JITTER_MILLIS}, so successive delays differ. */
     private static final int JITTER_STEP = 17;
 
     private static final int KIB = 1024;
-    // Rounded up from the table in BENCHMARKS.md.
+    // Estimated heap use per connection, channel and consumer, rounded up from the table in BENCHMARKS.md.
     private static final int CONNECTION_KIB = 6;
     private static final int CHANNEL_KIB = 5;
     private static final int CONSUMER_KIB = 2;
@@ -52,7 +53,7 @@ public final class AdmissionController {
     private final Permissions permissions;
     private final RemoteUsageProvider remote;
     private volatile LongSupplier availableHeap = () -> Long.MAX_VALUE;
-    /** Entries are removed when they reach zero. */
+    /** The current count for each limit. Entries are removed when they reach zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
     /** Source of jitter, so that competing requests do not retry at the same time. */
     private final AtomicInteger jitter;
@@ -65,7 +66,7 @@ public final class AdmissionController {
         this.jitter = new AtomicInteger(seed);
     }
 
-    /** Sets an additional limit on the clients' heap use, which varies with the size of the definitions. */
+    /** Sets a second, variable limit on the clients' heap use, which shrinks as the definitions grow. */
     void limitHeap(LongSupplier maxBytes) {
         availableHeap = maxBytes;
     }
@@ -74,7 +75,7 @@ public final class AdmissionController {
         return (long) KIB * count(HEAP).open();
     }
 
-    /** Identifies a count that may be limited. */
+    /** Identifies a counter that a limit applies to, such as the connections of one user. */
     private sealed interface Key {
         /** Extracts this key's count from the other nodes' usage. Zero for a node-local key. */
         default Count countIn(Usage usage) {
@@ -105,14 +106,14 @@ public final class AdmissionController {
 
     private record NodeLocalKey(String name) implements Key {}
 
-    /** A permit's claim against one limit, and the error for exceeding it. A negative {@code max} is unlimited. */
+    /** An amount requested against one limit, and the error if it is exceeded. A negative max is unlimited. */
     private record Claim(Key key, int amount, long max, String error) {
         Claim(Key key, long max, String error) {
             this(key, 1, max, error);
         }
     }
 
-    /** Claims heap for an object, and for the client's properties or arguments that the node retains with it. */
+    /** Builds the heap request for a connection, channel or consumer, including its properties or arguments. */
     private Claim heapClaim(int kib, Map<String, ?> table) {
         long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
         String error = "the connections, channels and consumers of this node have reached their limit of "

@@ -19,7 +19,7 @@ public final class ChannelCounters implements PublishServices.PublishRecorder {
     public long droppedUnroutable;
     public final ExchangeCounts exchanges = new ExchangeCounts();
 
-    /** Direct replies, and deliveries from the queues beyond {@link #MAX_QUEUES}. */
+    /** Counts direct replies, and deliveries from queues that exceed the {@link #MAX_QUEUES} limit. */
     public final DeliveryCounts otherDeliveries = new DeliveryCounts();
 
     private final Map<String, DeliveryCounts> byQueue = new HashMap<>();

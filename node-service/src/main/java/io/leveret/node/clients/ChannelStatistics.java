@@ -70,7 +70,7 @@ public record ChannelStatistics(
             long acked,
             long redelivered) {}
 
-    /** A consumer of the channel. The queue's statistics entry with the same id shows whether it is active. */
+    /** A consumer of the channel. Whether it is active is reported in the queue's statistics, under the same id. */
     public record Consumer(
             String consumerId,
             String consumerTag,

@@ -43,7 +43,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
     private final long connectedAtMillis;
 
     private volatile Endpoints endpoints;
-    /** The time limit of the current phase: login, draining or closing. */
+    /** The timeout of the connection's current phase: login, draining its input, or closing. */
     private Cancellable timeout = () -> {};
 
     private long receivedBytes;
@@ -83,7 +83,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
     /** Handles the complete frames in the buffer, and leaves an incomplete one in it. */
     protected abstract void decode(ByteBuf in);
 
-    /** Sets up the protocol's channels. Called before the connection is listed. */
+    /** Sets up the protocol's channels. Called before the connection is added to the registry. */
     protected abstract void onOpened(ConnectionContext context);
 
     /** Lets the channels send again, after the socket has become writable. */
@@ -184,7 +184,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
         timeout = executor.schedule(onTimeout, nanos);
     }
 
-    /** Replaces the current timeout with one that restarts while received publishes make progress. */
+    /** Replaces the current timeout with one that is extended while buffered publishes are being processed. */
     protected final void setDrainTimeout(Runnable onTimeout) {
         cancelTimeout();
         timeout = newDrainTimeout(onTimeout);
@@ -203,7 +203,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
         return new DrainTimeout(readingGate, onTimeout, drainTimeoutNanos);
     }
 
-    /** Deletes the exclusive queues before a client's close is confirmed, because it may redeclare them immediately. */
+    /** Deletes the connection's exclusive queues. Precedes close-ok, since the client may then redeclare them. */
     protected final void deleteExclusiveQueues(Runnable onDeleted) {
         context().vhost().deleteExclusiveQueues(owner()).thenRun(() -> executor.run(onDeleted));
     }
@@ -237,12 +237,12 @@ public abstract class ClientConnection implements ClientLogin.Client {
         closeFuture.complete(null);
     }
 
-    /** Whether the socket is closed. Frames that were already decoded may still be running. */
+    /** Whether the socket is closed. Commands that were already received may still be executing. */
     public final boolean isDisconnected() {
         return isDisconnected;
     }
 
-    /** Whether the connection has finished, and its exclusive queues are being deleted. Thread-safe. */
+    /** Whether {@link #finish} has run, which starts deleting the connection's exclusive queues. Thread-safe. */
     public final boolean isClosed() {
         return closeFuture.isDone();
     }
@@ -271,7 +271,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
         return endpoints;
     }
 
-    /** Replaces the protocol's names once its version is negotiated. */
+    /** Updates the protocol's display names once its version is negotiated. */
     protected final void setProtocolNames(ClientProtocol.DisplayNames names) {
         endpoints = new Endpoints(endpoints.remote(), endpoints.local(), endpoints.tls(), names);
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientLogin {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
     private static final int MAX_LOGGED_CHARS = 255;
-    /** Maximum delay of the expiry timer. A longer one would overflow. */
+    /** Maximum delay of the token expiry timer. A longer delay would overflow in nanoseconds. */
     private static final long MAX_EXPIRY_MILLIS = Duration.ofDays(36_500).toMillis();
 
     private final ClientServer server;
@@ -116,7 +116,7 @@ public final class ClientLogin {
         if (refusal != null) {
             client.refuse(Rejection.NODE_CLOSED, refusal);
         } else if (cause instanceof BackendUnavailableException) {
-            // Delay only after earlier failures, such as guesses at an internal user's password.
+            // Delay the response only after earlier login failures, to slow down password guessing.
             Runnable respond = () -> client.refuse(Rejection.OVERLOADED, String.valueOf(cause.getMessage()));
             loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
@@ -126,7 +126,7 @@ public final class ClientLogin {
         }
     }
 
-    /** Admits the client to a vhost. Its properties are retained, and so count against the clients' heap limit. */
+    /** Admits the client to a vhost. The client properties stay in memory, so they count against the heap limit. */
     public void openVhost(Login login, String vhostName, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
         String refusal = registry.refusalReason();
         if (refusal != null) {
@@ -213,7 +213,7 @@ public final class ClientLogin {
                 registry.events());
     }
 
-    /** Schedules the closure of a registered connection for when its token expires, and rechecks its access. */
+    /** Rechecks a newly opened connection's vhost access, and schedules its closure at token expiry. */
     void onOpened(ConnectionContext context) {
         UserName user = context.login().user();
         VhostName vhost = context.vhost().name();

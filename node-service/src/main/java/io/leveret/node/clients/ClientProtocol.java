@@ -31,7 +31,7 @@ public interface ClientProtocol {
     @Nullable
     Networks proxies();
 
-    /** Appends the handlers of a transport above TLS. They delay the connection until the transport is open. */
+    /** Adds the handlers for an extra transport, such as WebSocket, which must open before the connection starts. */
     default void addHandlers(ChannelPipeline pipeline) {}
 
     /** Starts a connection, after its PROXY header and TLS handshake. */

@@ -33,8 +33,8 @@ public final class ClientServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
     private static final int BACKLOG = 1024;
     /**
-     * Sizes each read to hold many messages, but reads a socket only once per batch. A consumer may be sent more than
-     * that, so a fast publisher cannot starve a consumer on the same loop.
+     * Reads many messages at a time, but only once per socket and event loop iteration. An iteration can send more than
+     * that to a consumer, so a fast publisher cannot starve a consumer on the same loop.
      */
     private static final RecvByteBufAllocator READ_ALLOCATOR =
             new AdaptiveRecvByteBufAllocator(1 << 10, 2 << 10, 128 << 10).maxMessagesPerRead(1);
@@ -57,7 +57,7 @@ public final class ClientServer implements AutoCloseable {
     private int tlsPort;
     private volatile boolean isSuspended;
 
-    /** {@code ownerPrefix} starts every connection id. It is unique per node and start, so ids never repeat. */
+    /** {@code ownerPrefix} is the prefix of all connection ids. It must be unique to this run of this node. */
     public ClientServer(
             ServerLimits limits,
             String ownerPrefix,
@@ -102,7 +102,7 @@ public final class ClientServer implements AutoCloseable {
         return admission.heapBytes();
     }
 
-    /** Limits clients to the heap that is left after the definitions, whose size the supplier reports. */
+    /** Limits clients to the heap not used by the definitions. {@code usedBytes} supplies the definitions' size. */
     public void shareHeapWith(LongSupplier usedBytes) {
         admission.limitHeap(() -> HeapBudget.CLIENTS.limitGivenUsage(usedBytes.getAsLong(), HeapBudget.heapBytes()));
     }
@@ -111,7 +111,7 @@ public final class ClientServer implements AutoCloseable {
         return registry;
     }
 
-    /** Binds the ports, and returns the last one without TLS, or 0. Blocks, so never call it on an event loop. */
+    /** Binds the ports, and returns the last non-TLS port, or 0. Blocks, so never call it on an event loop. */
     public synchronized int start() {
         int port = 0;
         failedPorts.clear();
@@ -156,7 +156,7 @@ public final class ClientServer implements AutoCloseable {
         return failedPorts.contains(port);
     }
 
-    /** Whether an operator has closed the ports. */
+    /** Whether an operator has suspended the listeners. */
     public boolean isSuspended() {
         return isSuspended;
     }

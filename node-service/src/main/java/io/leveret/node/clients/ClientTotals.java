@@ -33,7 +33,7 @@ public final class ClientTotals {
 
     ClientTotals() {}
 
-    /** Returns a total, including all that the connection and channel listings have reported so far. */
+    /** Returns a total. It is up to date as of the last time that connection and channel statistics were read. */
     public long get(Total total) {
         return sums.get(total.ordinal());
     }

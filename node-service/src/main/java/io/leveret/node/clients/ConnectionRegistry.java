@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, blocks and closes this node's client connections. Thread-safe; reads statistics on their event loops. */
+/** Lists, blocks and closes this node's client connections. Thread-safe. */
 public final class ConnectionRegistry {
     private final AdmissionController admission;
     private final ClientTotals totals = new ClientTotals();
@@ -90,7 +90,7 @@ public final class ConnectionRegistry {
     /** A connection's name in listings, and its peer address. */
     public record ConnectionInfo(String name, String peerHost, int peerPort) {}
 
-    /** Returns the local open connections that have the given owner ids. */
+    /** Returns the open connections with the given ids, which are those that identify exclusive queue owners. */
     public Map<String, ConnectionInfo> findByOwnerIds(Set<String> ids) {
         Map<String, ConnectionInfo> result = new HashMap<>();
         if (!ids.isEmpty()) {
@@ -107,7 +107,7 @@ public final class ConnectionRegistry {
         return result;
     }
 
-    /** Returns this node's connection and channel counts for the limits of a user and a vhost. */
+    /** Returns this node's connection and channel counts for a user and a vhost, for enforcing their limits. */
     public Usage usage(UserName user, VhostName vhost) {
         return admission.usage(user, vhost);
     }
@@ -168,12 +168,12 @@ public final class ConnectionRegistry {
         close(connection -> connection.isInVhost(vhost), reason);
     }
 
-    /** Like {@link #closeVhostConnections}, but leaves replication links open. */
+    /** Like {@link #closeVhostConnections}, but keeps the connections over which another cluster replicates. */
     public void closeClients(VhostName vhost, String reason) {
         close(connection -> connection.isInVhost(vhost) && !connection.isReplicating(), reason);
     }
 
-    /** Blocks the publishers of exactly these vhosts, as an alarm does. */
+    /** Sets the vhosts whose publishers are blocked for a switchover to another cluster. Unblocks all others. */
     public void blockForSwitchover(Set<VhostName> vhosts) {
         boolean hasAnyEnded = !vhosts.containsAll(switchingOver);
         switchingOver = vhosts;
@@ -261,7 +261,7 @@ public final class ConnectionRegistry {
         refusalReason = isRefusalPermanent ? refusalReason : null;
     }
 
-    /** Blocks each connection at its next publish, for an alarm. Sends connection.blocked where it is supported. */
+    /** Applies an alarm: each connection blocks at its next publish, with connection.blocked if supported. */
     public void block(String reason) {
         alarmReason = reason;
     }

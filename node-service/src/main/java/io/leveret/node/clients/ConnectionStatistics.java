@@ -39,7 +39,7 @@ public record ConnectionStatistics(
         long sentFrames,
         long sendPendingBytes,
         PublishMemoryUsage memoryUsage) {
-    /** The bytes that the connection holds for messages in transit, and why it holds or awaits them. */
+    /** The memory that a connection's publishes use, and a state such as "waiting_for_queues" that explains it. */
     public record PublishMemoryUsage(long memoryBytes, String state) {
         static PublishMemoryUsage of(ReadingGate gate, IncomingBodies bodies) {
             PublishWindow window = gate.window();

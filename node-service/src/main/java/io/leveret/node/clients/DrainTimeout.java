@@ -4,7 +4,7 @@ import io.leveret.node.runtime.Cancellable;
 
 /**
  * Limits how long a closing connection may process data that it has already read. The timer restarts while it is
- * publishing, or waiting for memory or its window; publish deadlines bound such waits. Used on its event loop.
+ * publishing or flow-controlled, since publishes have their own deadline. Used on the connection's event loop.
  */
 final class DrainTimeout implements Cancellable {
     private final ReadingGate gate;
@@ -13,7 +13,6 @@ final class DrainTimeout implements Cancellable {
     private long publishesAtStart;
     private Cancellable timer;
 
-    /** Starts the timer. */
     DrainTimeout(ReadingGate gate, Runnable onTimeout, long timeoutNanos) {
         this.gate = gate;
         this.onTimeout = onTimeout;

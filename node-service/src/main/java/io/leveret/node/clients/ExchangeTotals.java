@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 
-/** Per-exchange totals of publishes that no open channel counts. Thread-safe. Bound: one entry per exchange. */
+/** Publish counts of closed channels and of publishers without a channel, with one entry per exchange. Thread-safe. */
 final class ExchangeTotals {
     private final ConcurrentMap<ExchangeName, PublishCounts> totals = new ConcurrentHashMap<>();
     private volatile Predicate<ExchangeName> exists = name -> true;
@@ -25,7 +25,7 @@ final class ExchangeTotals {
 
     void add(ExchangeName name, PublishCounts counts) {
         totals.merge(name, counts, PublishCounts::plus);
-        // Checked afterwards, because the exchange may be deleted at any moment.
+        // Check after the update, so that a concurrent deletion of the exchange cannot leave an entry behind.
         if (!exists.test(name)) {
             totals.remove(name);
         }

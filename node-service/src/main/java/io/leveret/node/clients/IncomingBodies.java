@@ -11,17 +11,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves memory for the message bodies that one connection is receiving. A body above the small size needs memory
- * from the {@link MessagePool}, and the socket is not read while it waits. A body for a stalled queue is charged to
- * {@link Use#STALLED}. Used on the connection's event loop.
+ * Reserves memory for the message bodies that one connection is receiving. A body above {@link MessagePool#SMALL_BYTES}
+ * needs memory from the pool, and the socket is not read while it waits. A body for a queue without a responsive leader
+ * is charged to {@link Use#STALLED}. Used on the connection's event loop.
  *
- * <p>A body must not wait while another is reserved but incomplete, because that one's frames arrive on the same
- * socket. The exception is the first large body, which may wait for the pool's overdraft. Bodies up to
+ * <p>A body must not wait while another one is incomplete, because the rest of that body arrives on the same socket.
+ * Only the first large body may wait, as the pool eventually admits it over the limit. Bodies up to
  * {@link #MAX_REGULAR_BODY_BYTES} are never refused while their total is within {@link #MAX_REGULAR_TOTAL_BYTES}.
  *
- * <p>While others are waiting for memory, a client that has stopped sending loses its reservations. A slow client, or
- * one that the node is not reading, keeps them, but they move to {@link Use#STALLED}. If that is full, a slow client
- * eventually times out.
+ * <p>While other publishers wait for memory, a client that has stopped sending loses its reservations. A slow client,
+ * or one that the node is not reading, keeps them, but they move to {@link Use#STALLED}. If that quota is full, a slow
+ * client eventually times out.
  */
 public final class IncomingBodies {
     static final int MAX_REGULAR_BODY_BYTES = 1 << 20;
@@ -37,10 +37,13 @@ public final class IncomingBodies {
     /** An upload that takes this long counts as slow. */
     static final int SLOW_UPLOAD_SECONDS = 2;
 
-    /** How long a slow upload may delay others if {@link Use#STALLED} is full. Below {@link #MAX_WAIT_SECONDS}. */
+    /**
+     * How long a slow upload may hold memory that other publishers need, if it cannot move to the {@link Use#STALLED}
+     * quota. Must be less than {@link #MAX_WAIT_SECONDS}.
+     */
     static final int MAX_BLOCKING_SECONDS = 20;
 
-    /** Check interval. Time is counted in checks, so that a pause of the node does not count against a client. */
+    /** Interval between progress checks. Timeouts count checks, so a JVM pause is not blamed on the client. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MessagePool pool;
@@ -67,9 +70,9 @@ public final class IncomingBodies {
         this.gate = gate;
     }
 
-    /** Receives the decisions about one body, until its reservation is released. */
+    /** Notified of the outcome of one body's memory reservation, until the reservation is released. */
     public interface BodyListener {
-        /** Whether the message would be routed to a stalled queue now. */
+        /** Whether the message would currently be routed to a queue without a responsive leader. */
         boolean isDestinationStalled();
 
         /** Called when memory for the whole body has been reserved. */
@@ -78,9 +81,7 @@ public final class IncomingBodies {
         /** Called when the node currently has no memory for the body. */
         void onBodyRefused();
 
-        /**
-         * Called when the client stops or is too slow. The listener must release the reservation and report the reason.
-         */
+        /** Called when the upload stalls or is too slow. The listener must release the memory and report the reason. */
         void onBodyTimedOut(String reason);
     }
 
@@ -115,7 +116,7 @@ public final class IncomingBodies {
         return claim;
     }
 
-    /** Records the size of the incomplete frame after a read, since one frame may take longer than the timeout. */
+    /** Records how much of an incomplete frame has arrived, so that a large, slow frame counts as progress. */
     public void onRead(int incompleteFrameBytes) {
         bufferedBytes = incompleteFrameBytes;
     }
@@ -124,7 +125,7 @@ public final class IncomingBodies {
         return !incompleteClaims.isEmpty();
     }
 
-    /** Processes claims in order, until one has to wait. */
+    /** Processes the pending memory requests in order, until one has to wait. */
     private void processClaims() {
         while (waitingClaim == null && !pendingClaims.isEmpty()) {
             pendingClaims.remove().requestMemory();
@@ -163,7 +164,7 @@ public final class IncomingBodies {
         private final boolean isRegular;
         private final BodyListener listener;
         private boolean isStalled;
-        /** Seconds since the claim started waiting, or since it was granted. */
+        /** Seconds spent waiting for memory or, once it is granted, receiving the body. */
         private int elapsedSeconds;
 
         private int secondsBlocking;
@@ -218,8 +219,8 @@ public final class IncomingBodies {
         }
 
         /**
-         * Handles a delayed grant. If the queue stalled during the wait, the claim is retried, so that it does not take
-         * the memory that the queue's other publishers have just released.
+         * Called when memory is granted after a wait. If the destination queue has stalled meanwhile, requests the
+         * memory from the quota for stalled queues instead, so that it does not block other publishers.
          */
         private void onGrantedAfterWait() {
             if (!isReleased && !isStalled && listener.isDestinationStalled()) {
@@ -267,7 +268,7 @@ public final class IncomingBodies {
             }
         }
 
-        /** Times out the upload. The cause must end with a number of seconds, without the unit. */
+        /** Times out the upload. {@code cause} must end with a number of seconds; the unit is appended here. */
         private void timeOut(String cause) {
             listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes + " bytes: " + cause
                     + " s while other publishers waited for memory");

@@ -36,7 +36,7 @@ public interface OpenConnection {
         return context().vhost().name().equals(vhost);
     }
 
-    /** Whether the connection is another cluster's replication link. */
+    /** Whether another cluster uses this connection for replication. */
     default boolean isReplicating() {
         return false;
     }

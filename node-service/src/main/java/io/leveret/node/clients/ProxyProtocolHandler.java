@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays a connection and its TLS handshake until the PROXY protocol header has identified the client. Trusted proxies
- * must send a header, and other peers must not. Used on the socket's event loop. Bound: one header.
+ * must send a header, and other peers must not. Used on the socket's event loop. Buffers at most one header.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
@@ -70,7 +70,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Detects a header by its first byte: the codec needs 13 bytes, but an AMQP client sends 8 and then waits. */
+    /** Detects a PROXY header by its first byte, since Netty's decoder needs 13 and an AMQP client sends only 8. */
     private void onFirstBytes(ChannelHandlerContext ctx, ByteBuf in) {
         byte first = in.getByte(in.readerIndex());
         boolean isHeader = first == 'P' || first == '\r';
@@ -124,7 +124,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            ctx.close(); // health checks end with a reset
+            ctx.close(); // load balancer health checks end with a TCP reset
             return;
         }
         Throwable root = cause;

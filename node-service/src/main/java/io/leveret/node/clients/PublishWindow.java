@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * connection still makes progress.
  */
 public final class PublishWindow {
-    /** Maximum unconfirmed publishes. At 1 KB each, this exceeds what one hand-over or group commit processes. */
+    /** Maximum unconfirmed publishes per connection. At 1 KB each, enough to fill a group commit. */
     public static final int MAX_MESSAGES = 8192;
 
     /** Maximum unconfirmed bytes, counting a message once per queue. A single publish may exceed it. */
     public static final long MAX_BYTES = 16L << 20;
 
-    /** Maximum bytes in a connection's transactions. Beyond it they fail, as backpressure cannot be applied. */
+    /** Maximum bytes in a connection's open transactions. Larger ones fail, as backpressure cannot be applied. */
     static final long MAX_TRANSACTION_BYTES = 64L << 20;
 
     private final MessagePool pool;
@@ -58,7 +58,7 @@ public final class PublishWindow {
         return memory;
     }
 
-    /** Reports the current charges to the pool. */
+    /** Reports the connection's current memory use to the node's pool. */
     public void syncWithPool() {
         memory.syncWithPool();
     }
@@ -68,7 +68,7 @@ public final class PublishWindow {
         memory.close();
     }
 
-    /** Adds a publish. {@code isReserved} means that {@link PublishMemory#reserveCopies} was called for it. */
+    /** Adds an unconfirmed publish. {@code isReserved} means that memory for its copies is already reserved. */
     public Charge add(RoutedMessage routed, boolean isReserved) {
         isLastDestinationStalled = routed.isStalled();
         return add(memory.charge(routed.message().memoryBytes(), routed, isReserved, isLastDestinationStalled));
@@ -90,7 +90,7 @@ public final class PublishWindow {
         charge.releaseCopy();
     }
 
-    /** Removes a publish from the window. It still counts against the node's pool until its charge is released. */
+    /** Stops counting a publish against this connection's limits. The caller releases its memory separately. */
     public void remove(Charge charge) {
         messageCount--;
         workBytes -= charge.workBytes();

@@ -17,7 +17,7 @@ public final class PublisherBlocker {
     private final Consumer<@Nullable String> notifier;
     private @Nullable CompletableFuture<Void> unblocked;
 
-    /** The notifier passes the reason to the client when it is blocked, and null when it is unblocked. */
+    /** {@code notifier} is called with the reason when the connection is blocked, and with null when unblocked. */
     public PublisherBlocker(
             ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> notifier) {
         this.registry = registry;

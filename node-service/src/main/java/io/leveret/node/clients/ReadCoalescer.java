@@ -4,8 +4,8 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Applies the pauses that {@link ReadCoalescingPolicy} decides on. A pause ends early when something such as a confirm
- * is sent to the client, which may have been waiting for it. Used on the connection's event loop.
+ * Briefly pauses socket reads as {@link ReadCoalescingPolicy} directs, to batch publishes. A pause ends early when
+ * anything is sent to the client, which may be waiting for it. Used on the connection's event loop.
  */
 final class ReadCoalescer {
     private final ReadingGate gate;

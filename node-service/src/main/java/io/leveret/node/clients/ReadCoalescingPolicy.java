@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  * for a number of periods, which doubles each time. Deterministic; not thread-safe.
  */
 final class ReadCoalescingPolicy {
-    /** Maximum duration of a pause. */
+    /** Maximum duration of a pause between two socket reads. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long PERIOD_NANOS = 20 * PAUSE_NANOS;
 
-    /** Minimum number of publishes per pause interval for pausing to be worthwhile. */
+    /** Minimum number of publishes per {@link #PAUSE_NANOS} for pausing between reads to be worthwhile. */
     private static final int MIN_PUBLISHES = 8;
 
     /** A read of this size is already a good batch and more data may be waiting, so no pause follows it. */
@@ -42,7 +42,7 @@ final class ReadCoalescingPolicy {
         periodStart = nowNanos;
     }
 
-    /** Records a read with publishes, given their total so far. Returns whether to pause before the next read. */
+    /** Records a socket read, given the total publishes so far. Returns whether to pause before the next read. */
     boolean recordRead(long nowNanos, long publishes, int readBytes) {
         long elapsedNanos = nowNanos - periodStart;
         if (elapsedNanos >= PERIOD_NANOS) {
@@ -53,7 +53,7 @@ final class ReadCoalescingPolicy {
         return isPausing && readBytes < FULL_READ_BYTES;
     }
 
-    /** Starts or stops pausing, given the last period's rate in publishes per pause interval. */
+    /** Decides whether to pause between reads, given the recent number of publishes per {@link #PAUSE_NANOS}. */
     private void evaluatePeriod(double rate) {
         if (!isPausing) {
             backoffPeriods = Math.max(0, backoffPeriods - 1);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadingGate {
     private final Channel socket;
     private final PublishWindow window;
-    /** One listener per channel that is suspended until the window opens. */
+    /** One listener per channel that is suspended because the connection has too many unconfirmed publishes. */
     private final List<Runnable> windowListeners = new ArrayList<>(0);
 
     private int fullBacklogCount;
@@ -52,7 +52,7 @@ public final class ReadingGate {
         return publishCount;
     }
 
-    /** Starts a {@link ReadCoalescer} pause, which is too short to count as a stop. The timer ends it at the latest. */
+    /** Pauses reading briefly to batch publishes, which {@link #stopCount} ignores. {@code timer} ends the pause. */
     void pause(Cancellable timer) {
         if (pauseTimer == null) {
             pauseTimer = timer;
@@ -86,7 +86,7 @@ public final class ReadingGate {
         }
     }
 
-    /** Registers a publish that waits for the window. The listener runs whenever the window opens, until it is removed. */
+    /** Adds a listener that runs whenever the full {@link PublishWindow} has capacity again, until it is removed. */
     public void addWindowListener(Runnable listener) {
         windowListeners.add(listener);
     }
@@ -101,7 +101,7 @@ public final class ReadingGate {
         return isWindowClosed;
     }
 
-    /** Called when a publish starts waiting for memory for its copies. */
+    /** Called when a publish to many queues starts waiting for memory for its per-queue copies. */
     public void onCopyWaitStarted() {
         publishesAwaitingCopies++;
         updateAutoRead();
@@ -128,13 +128,13 @@ public final class ReadingGate {
         return !isClosing && (isWindowClosed || publishesAwaitingCopies > 0);
     }
 
-    /** Whether a pause is holding back a publish, or the bytes left in the buffer. */
+    /** Whether flow control is holding back a decoded publish, or bytes that have not been decoded yet. */
     boolean hasPausedInput(boolean hasBufferedBytes) {
         boolean isReplayDue = isWindowClosed || scheduledResumes > (isReplaying ? 1 : 0);
         return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
     }
 
-    /** Whether a decoded publish is waiting for the window, or for memory for its copies. */
+    /** Whether a decoded publish is waiting for capacity in the {@link PublishWindow}, or for memory. */
     boolean hasWaitingPublish() {
         return publishesAwaitingCopies > 0 || !windowListeners.isEmpty();
     }
@@ -172,7 +172,7 @@ public final class ReadingGate {
         updateAutoRead();
     }
 
-    /** Resumes reading, and replays the bytes that were read before the connection was blocked. */
+    /** Resumes reading, and decodes the bytes that were buffered when the connection was blocked. */
     void unblock() {
         isBlocked = false;
         updateAutoRead();

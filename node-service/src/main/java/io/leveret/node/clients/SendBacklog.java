@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Queues the frames of one connection that its socket cannot accept yet. They count against {@link DeliveryMemory}. If
- * others need that memory and the client does not catch up within one check interval, the frames move to the
+ * other clients need that memory and the client does not catch up within one check interval, the frames move to the
  * {@link SendSpool}, so no slow client delays other deliveries for longer than that. If the spool is full, fails or
  * hangs, a client that blocks others is disconnected after a few seconds.
  *
@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 final class SendBacklog {
     private static final Logger LOG = LoggerFactory.getLogger(SendBacklog.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Number of checks for which a client may block others while its frames cannot move to the spool. */
+    /** Number of checks before disconnecting a client that holds memory others need and cannot be spooled. */
     private static final long MAX_BLOCKING_CHECKS = TimeUnit.SECONDS.toNanos(3) / CHECK_NANOS;
-    /** Backlogs below this size get twice the time, because disconnecting the large ones usually suffices. */
+    /** Clients with a smaller backlog get twice as long, as disconnecting the large ones usually suffices. */
     private static final int LARGE_BACKLOG_BYTES = 1 << 20;
 
     private static final int SPOOL_BUFFER_BYTES = 256 << 10;
@@ -40,7 +40,7 @@ final class SendBacklog {
     private final ArrayDeque<SpooledFrames> spooled = new ArrayDeque<>(0);
     private final ArrayDeque<Item> inMemory = new ArrayDeque<>(0);
 
-    /** The content of the first spooled entry, once it has been read. */
+    /** The frames of the oldest spool file, once they have been read back from disk. */
     private @Nullable ByteBuf loadedFrames;
 
     private long memoryBytes;
@@ -289,7 +289,7 @@ final class SendBacklog {
         }
     }
 
-    /** Moves the first item, or a chunk of it, into the buffer. Returns how much of {@link #unreadBytes} was moved. */
+    /** Moves the oldest queued item, or a chunk of it, into the buffer. Returns its share of {@link #unreadBytes}. */
     private int moveFirst(ByteBuf target) {
         Item first = inMemory.element();
         if (first instanceof LargeBody body) {
@@ -313,7 +313,7 @@ final class SendBacklog {
         spill();
     }
 
-    /** Keeps the frames in memory, so that the client still receives them if it resumes reading. */
+    /** Keeps frames that could not be spooled in memory, so that the client can still receive them. */
     private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable error) {
         pendingWrites--;
         if (!spooled.contains(failed) || (failed == spooled.peek() && loadedFrames != null)) {
@@ -332,8 +332,8 @@ final class SendBacklog {
     }
 
     /**
-     * Discards all queued frames, and any added later. Idempotent. The consumer takes ownership of the encoded frames
-     * that precede any large body or spooled entry.
+     * Discards all queued frames, and any added later. Idempotent. {@code leadingFrames} takes ownership of the
+     * in-memory frames at the head of the queue, up to the first large body or spooled entry.
      */
     void close(Consumer<ByteBuf> leadingFrames) {
         isClosed = true;

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the frames of one connection. Used on the connection's event loop.
  *
- * <p>Frames are encoded into buffers, which are flushed to the socket at the end of the batch, so that a batch needs
- * only one system call. A large body is encoded in chunks as the socket accepts them. Data that the socket cannot
- * accept waits in the {@link SendBacklog}.
+ * <p>Frames are encoded into buffers, which are flushed to the socket at the end of the event loop batch, with a single
+ * system call. A large body is encoded in chunks as the socket accepts them. Data that the socket cannot accept waits
+ * in the {@link SendBacklog}.
  *
- * <p>Bound: {@link #isWritable} becomes false when the buffer or the socket's pending bytes exceed a high-water mark,
- * and queues then stop delivering. Responses to the client's own requests are still sent, and {@link SlowClientMonitor}
- * throttles those requests. While {@link DirectMemory} is scarce, the mark is much lower, so that thousands of clients
- * that do not read cannot exhaust it.
+ * <p>To limit memory, {@link #isWritable} becomes false when the buffer or the socket's pending bytes exceed a
+ * high-water mark, and queues then stop delivering. Responses to the client's own requests are still sent, and
+ * {@link SlowClientMonitor} throttles those requests. While {@link DirectMemory} is scarce, the high-water mark is much
+ * lower, so that thousands of clients that do not read cannot exhaust it.
  */
 public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     /** Large enough to amortise a system call over many messages, and small enough to stay in the CPU cache. */
@@ -91,9 +91,8 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     }
 
     /**
-     * Creates a send buffer. Both callbacks run on the loop: {@code onWritable} when queues may deliver again, and
-     * {@code closeConnection} with the reason for the log. The gate is closed while the client has too much unread
-     * data.
+     * Creates a send buffer. Both callbacks run on the event loop: {@code onWritable} when queues may deliver again,
+     * and {@code closeConnection} with a reason to log. {@code gate} stops reads while too much output is pending.
      */
     public SendBuffer(
             Channel socket,

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Spools frames that slow clients have not read yet to temporary files, one per buffer. The files are never fsynced or
  * recovered, and are open only during an operation, so a client does not tie up a file descriptor.
  *
- * <p>Thread-safe. Bound: a quarter of the free disk space above the disk alarm limit.
+ * <p>Thread-safe. Uses at most a quarter of the free disk space above the disk alarm limit.
  */
 public final class SendSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SendSpool.class);
@@ -39,7 +39,7 @@ public final class SendSpool implements AutoCloseable {
     private final LongSupplier freeDiskBytes;
     private final AtomicLong lastFileNumber = new AtomicLong();
     private final AtomicLong spooledBytes = new AtomicLong();
-    /** Used only by the worker. */
+    /** Copy buffer for file I/O. Used only by the worker thread. */
     private final byte[] chunk = new byte[64 << 10];
 
     /** Files to delete. Every operation drains this queue first, so no file leaks if the worker rejects a task. */

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Owned by the connection's event loop.
  */
 public final class SlowClientMonitor {
-    /** Large enough for the deliveries that are still in flight when a remote queue is paused. */
+    /** Unsent bytes at which the node stops reading from the client. Allows for deliveries already in flight. */
     public static final long MAX_UNREAD_BYTES = 16L << 20;
 
     static final int MAX_STALL_SECONDS = 30;
@@ -32,7 +32,7 @@ public final class SlowClientMonitor {
     private Cancellable timer = () -> {};
 
     interface OutputCounters {
-        /** Total bytes that the socket has accepted. May vary slightly with the number of pending bytes. */
+        /** Returns the total bytes that the socket has accepted. Approximate while writes are pending. */
         long acceptedBytes();
 
         /** Bytes, flushed or still buffered, that the socket has not accepted yet. */

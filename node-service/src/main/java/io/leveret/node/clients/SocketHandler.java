@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class SocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(SocketHandler.class);
 
-    /** An attribute rather than a pipeline event, because the pipeline is torn down when the socket closes. */
+    /** Task that decodes the buffered bytes again. Not a pipeline event, as it must work after the socket closes. */
     private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
     private final Function<SerialExecutor, ClientConnection> factory;
@@ -54,7 +54,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         if (ctx.channel().remoteAddress() == null || ctx.channel().localAddress() == null) {
-            ctx.close(); // already closed
+            ctx.close(); // the socket was closed before it became active
             return;
         }
         IsolatingExecutor executor = new IsolatingExecutor(
@@ -63,7 +63,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         connection = factory.apply(executor);
     }
 
-    @SuppressWarnings("IllegalCatch") // mirrors the pipeline's exception handling for a read
+    @SuppressWarnings("IllegalCatch") // handles exceptions as Netty would during a read
     private void replayUnconsumed(ChannelHandlerContext ctx) {
         try {
             channelRead(ctx, Unpooled.EMPTY_BUFFER);

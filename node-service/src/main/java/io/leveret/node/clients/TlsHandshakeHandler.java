@@ -17,7 +17,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        // Deferred until the handshake has succeeded.
+        // The event is not forwarded until the TLS handshake has succeeded.
     }
 
     @Override

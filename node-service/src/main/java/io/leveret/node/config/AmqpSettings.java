@@ -60,7 +60,7 @@ public record AmqpSettings(
                 proxies(env, PROXY_PROTOCOL));
     }
 
-    /** @param flag the variable that enables the PROXY protocol for the listeners concerned */
+    /** Returns the trusted proxy networks, or null if the variable {@code flag} does not enable the PROXY protocol. */
     static @Nullable Networks proxies(EnvironmentSettings env, String flag) {
         String trusted = env.optional(PROXIES);
         if (trusted != null && PROXY_FLAGS.stream().noneMatch(env::flag)) {

@@ -49,7 +49,7 @@ public record BootstrapSettings(
         env.list("LEVERET_FURTHER_VHOSTS", "").forEach(vhost -> vhosts.add(new VhostName(vhost)));
         String definitions = env.optional("LEVERET_LOAD_DEFINITIONS");
         String user = env.string("LEVERET_DEFAULT_USER", "guest");
-        // A password may begin or end with a space.
+        // Read the raw value without trimming, because a password may begin or end with a space.
         String password = env.environment().getOrDefault(PASSWORD, "");
         if (password.isEmpty() && !user.equals("guest")) {
             throw new ConfigException("LEVERET_DEFAULT_USER (default_user): " + user
@@ -93,8 +93,8 @@ public record BootstrapSettings(
     }
 
     /**
-     * Builds the command that forms the cluster. If the startup definitions have users, the default user is not
-     * created. If they have vhosts, only the default vhosts among those are created.
+     * Builds the command that forms the cluster. If the definitions to load at startup contain users, the default user
+     * is not created. If they contain vhosts, a default vhost is only created if they contain it too.
      */
     public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startup, Randomness randomness) {
         Set<String> defined = startup == null ? Set.of() : startup.vhostNames();

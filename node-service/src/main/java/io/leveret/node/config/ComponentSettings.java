@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the settings of the broker's components from the node's configuration and its roster at startup. {@code tls}
+ * Derives the settings of the broker's components from the node's configuration and its stored member list. {@code tls}
  * is null without TLS, or if no connections are needed yet.
  */
 public record ComponentSettings(
@@ -47,10 +47,10 @@ public record ComponentSettings(
         @Nullable TlsMaterial tls) {
     private static final int CLUSTER_NAME_BYTES = 12;
 
-    /** Returns the settings for a data directory's cluster. Throws {@link IOException} if its roster is corrupt. */
+    /** Returns the settings for the cluster stored in a data directory. Fails if the stored member list is corrupt. */
     public static ComponentSettings of(NodeConfig config, Path dataDir, String version, @Nullable TlsMaterial tls)
             throws IOException {
-        // Checked here because everything that opens the data directory calls this method first.
+        // Reject data that needs unsupported features. Everything that opens the data directory calls this first.
         new FeatureFile(dataDir).checkSupported();
         Roster roster =
                 MemberFiles.forDataDirectory(dataDir).roster().orElse(new Roster(Roster.NO_ID, config.members()));
@@ -63,7 +63,7 @@ public record ComponentSettings(
         return new ComponentSettings(config, roster.with(config.self()), version, tls);
     }
 
-    /** Returns the upgrade that checks and converts the data directory of a node without a standby. */
+    /** Returns a {@link DataUpgrade} for the configured data directory. Only for a node without a standby process. */
     public static DataUpgrade dataUpgrade(NodeConfig config) {
         return new DataUpgrade(
                 config.dataDirectory(),
@@ -130,7 +130,7 @@ public record ComponentSettings(
         return protocols;
     }
 
-    /** @param dataDir differs from the configured data directory if the node has a standby */
+    /** Returns the Raft settings. {@code dataDir} differs from the configured directory if the node has a standby. */
     public MetadataSettings metadata(Path dataDir) {
         MetadataSettings defaults = MetadataSettings.of(
                 config.nodeName(),
@@ -154,7 +154,7 @@ public record ComponentSettings(
                 isClusterTls() ? tls : null);
     }
 
-    /** Switches the metadata to the current secret, if declared changed. Requires the data directory's lock. */
+    /** Migrates the stored metadata to a changed cluster secret. The caller must hold the data directory's lock. */
     public void adoptSecret(Path dataDir) throws IOException {
         if (config.isSecretChanged()) {
             SecretRotation.rotate(metadata(dataDir));
@@ -163,7 +163,7 @@ public record ComponentSettings(
 
     /**
      * Derives a cluster name by hashing the secret, so that nodes with different secrets never connect and the name
-     * does not reveal the secret. The Raft name doubles as a password, so Hazelcast uses a different one.
+     * does not reveal the secret. Raft's name acts as a password, so Hazelcast gets another via {@code purpose}.
      */
     private String clusterName(String purpose) {
         byte[] input = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);

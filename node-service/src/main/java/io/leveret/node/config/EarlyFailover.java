@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
 
     private static final int MIN_LAG_MILLIS = 60;
-    /** Allows for Raft's heartbeats, which are half a second apart. */
+    /** Minimum for {@code leaderSilence}: twice the Raft heartbeat interval of half a second. */
     private static final int MIN_SILENCE_MILLIS = 1_000;
 
     /**
-     * Reads the timeouts. Each is disabled by default if the corresponding longer timeout is set explicitly, because
-     * the operator then expects the cluster to wait that long.
+     * Reads the timeouts. Each defaults to disabled if the operator has explicitly set the longer timeout that it would
+     * pre-empt (the mirror deadline or the net tick time).
      */
     static EarlyFailover read(EnvironmentSettings env, Duration electionTimeout) {
         long defaultLagMillis =

@@ -42,7 +42,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         return resolve(name, string(name, fallback));
     }
 
-    /** Like {@link #localAddress}, but returns the first if the name resolves to several local addresses. */
+    /** Like {@link #localAddress}, but accepts a name with several local addresses, and returns the first one. */
     String firstLocalAddress(String name, String fallback) {
         try {
             return LocalAddresses.ofThisMachine().findFirst(string(name, fallback));

@@ -142,13 +142,13 @@ final class LdapVariables {
                         "LEVERET_LDAP_DN_LOOKUP_BIND_PASSWORD"));
     }
 
-    /** Reads a bind identity, or null for {@code as_user}. As in RabbitMQ, a mode overrides a DN and password. */
+    /** Reads the LDAP bind identity, or null for {@code as_user}. As in RabbitMQ, a bind mode overrides a DN. */
     private @Nullable Identity bindIdentity(String key, String modeVar, String dnVar, String passwordVar) {
         if (env.optional(modeVar) != null) {
             return oneOf(modeVar, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
         }
         String dn = env.optional(dnVar);
-        // Spaces around a password are part of it.
+        // Read the raw value without trimming, because a password may begin or end with a space.
         String password = env.environment().getOrDefault(passwordVar, "");
         if ((dn == null) != password.isBlank()) {
             throw new ConfigException(key + " needs both user_dn and password (" + dnVar + ", " + passwordVar + ")");

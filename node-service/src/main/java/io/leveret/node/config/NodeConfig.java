@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the failure domain of this node, or null
  * @param isSafeMode whether the node only holds the metadata, so that an operator can remove a definition
  * @param isSecretChanged whether the data may have been written under a different cluster secret
- * @param clusterInterface the resolved private address that link, Hazelcast, Raft and the control API listen on
+ * @param clusterInterface the resolved private address that peer links, Hazelcast, Raft and the control API listen on
  * @param consumerTimeout how long a delivery may stay unsettled before its channel is closed; zero disables this
  * @param netTickTime how long a node may be unresponsive before it is considered down
  * @param shovels the static shovels
@@ -65,7 +65,7 @@ public record NodeConfig(
         @Nullable StandbySettings standby,
         Map<String, String> redactedVariables) {
 
-    /** About 31 years. */
+    /** Upper limit for the consumer timeout, about 31 years. */
     private static final int MAX_CONSUMER_TIMEOUT_SECONDS = 1_000_000_000;
 
     private static final int MAX_STANDBY_SECONDS = 3_600;
@@ -164,7 +164,7 @@ public record NodeConfig(
         return new StandbySettings(lease, margin, self.control());
     }
 
-    /** Only in a single-node cluster may the name have several local addresses, as in a container on two networks. */
+    /** Resolves the address for cluster traffic. Only a single-node cluster accepts a name with several addresses. */
     private static String clusterInterface(EnvironmentSettings env, boolean isSingle) {
         String name = "LEVERET_CLUSTER_INTERFACE";
         String address = isSingle ? env.firstLocalAddress(name, "127.0.0.1") : env.localAddress(name, "127.0.0.1");

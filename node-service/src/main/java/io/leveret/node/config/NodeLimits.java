@@ -39,7 +39,7 @@ public record NodeLimits(
     private static final int MAX_PREFETCH = 65_535;
     private static final int MAX_EVENT_LOOPS = 1024;
     private static final int MAX_WARM_UP_MESSAGES = 1_000_000;
-    /** Keeps a stop, including the leader handover, within the one minute that most supervisors allow. */
+    /** Default wait for mirror synchronisation at shutdown. Leaves time for the handover within a 60 s stop timeout. */
     private static final int DEFAULT_STOP_SYNC_SECONDS = 20;
 
     /** Reads the limits for the given maximum heap size. Throws {@link ConfigException} if a setting is invalid. */

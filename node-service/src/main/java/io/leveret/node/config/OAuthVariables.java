@@ -21,14 +21,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the OAuth 2 backend's settings. A resource server inherits the top-level values that it does not set. */
+/** Reads the OAuth 2 backend's settings. Each resource server uses the top-level value of any setting it omits. */
 final class OAuthVariables {
     private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
     private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";
     private static final String JWKS = "LEVERET_OAUTH2_JWKS_URL";
     private static final String ALGORITHMS = "LEVERET_OAUTH2_ALGORITHMS";
     private static final String PROVIDERS = "LEVERET_OAUTH2_PROVIDERS";
-    /** Denotes an empty scope prefix, because a blank variable counts as unset. */
+    /** The value that configures an empty scope prefix. Needed because a blank variable counts as unset. */
     private static final String NO_PREFIX = "''";
 
     /** Maps each {@link ClientTls} option to its environment variable. */
@@ -94,7 +94,7 @@ final class OAuthVariables {
     }
 
     private ResourceServer readServer(String id, TermMap config) {
-        // As in RabbitMQ, verify_aud and additional_scopes_key have no effect here.
+        // As in RabbitMQ, verify_aud and additional_scopes_key are accepted but ignored per resource server.
         config.allowOnly(
                 "id",
                 "resource_server_type",

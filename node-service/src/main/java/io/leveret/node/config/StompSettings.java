@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Settings for STOMP and Web STOMP. {@code plugins} lists the enabled ones under their RabbitMQ names. */
+/** Settings for STOMP and Web STOMP. {@code plugins} holds the RabbitMQ plugin names of the enabled protocols. */
 public record StompSettings(
         List<String> plugins,
         StompConfig.@Nullable Passcode defaultLogin,
@@ -42,7 +42,7 @@ public record StompSettings(
     private static final String NONE = "none";
     private static final int DEFAULT_MAX_FRAME_BYTES = 4 << 20;
 
-    /** STOMP over TCP, and over TLS with the node's certificate. */
+    /** Settings for STOMP without WebSocket: over plain TCP, or over TLS using the node's certificate. */
     public record Plain(
             List<InetSocketAddress> listeners,
             List<InetSocketAddress> tlsListeners,
@@ -51,7 +51,7 @@ public record StompSettings(
             boolean isImplicitConnect,
             boolean isCertificateLogin) {}
 
-    /** @param tls separate from the node's TLS settings, because browsers need a certificate from a public CA */
+    /** Settings for Web STOMP. It has its own TLS settings, because browsers need a certificate from a public CA. */
     public record Web(
             List<InetSocketAddress> listeners,
             @Nullable TlsSettings tls,

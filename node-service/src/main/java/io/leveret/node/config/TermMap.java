@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TermMap(String settingName, Map<String, ErlangTerm> entries) {
 
-    /** Parses a variable, or returns null if it is not set. */
+    /** Parses the environment variable as an Erlang map or property list. Returns null if it is not set. */
     static @Nullable TermMap read(EnvironmentSettings settings, String variable) {
         String source = settings.optional(variable);
         try {
@@ -37,7 +37,7 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
         return new TermMap(settingName, entries);
     }
 
-    /** Rejects all other keys, because ignoring a misspelt restriction would admit more users than intended. */
+    /** Rejects any key that is not listed, because ignoring a misspelt restriction could admit too many users. */
     TermMap allowOnly(String... keys) {
         for (String key : entries.keySet()) {
             if (!List.of(keys).contains(key)) {
@@ -80,7 +80,7 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
         return value == null ? null : of(settingName + ", " + key, value);
     }
 
-    /** Returns every value as a nested map, by key. */
+    /** Parses each value of this map as a nested map, and returns the results under the same keys. */
     Map<String, TermMap> nestedMaps() {
         Map<String, TermMap> maps = new LinkedHashMap<>();
         entries.forEach((key, value) -> maps.put(key, of(settingName + ", " + key, value)));

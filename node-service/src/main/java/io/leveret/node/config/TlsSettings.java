@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * TLS settings.
  *
  * @param listeners the AMQP listeners with TLS; empty if TLS is used only between nodes
- * @param isClusterTls whether links, Raft and the control API also use TLS
- * @param isRequired whether this node refuses to call a control API without TLS
+ * @param isClusterTls whether inter-node links, Raft and the control API also use TLS
+ * @param isRequired whether this node refuses to call another node's control API without TLS
  */
 public record TlsSettings(
         List<InetSocketAddress> listeners,
@@ -94,7 +94,7 @@ public record TlsSettings(
         return env.optional(CERTIFICATE) != null || env.optional(KEYSTORE) != null;
     }
 
-    /** With cluster TLS, rejects host names with an underscore, because Java matches no certificate against them. */
+    /** If inter-node TLS is on, rejects host names with an underscore, which Java cannot match to a certificate. */
     static void checkHosts(EnvironmentSettings env, List<MemberAddress> members) {
         for (MemberAddress address : members) {
             if (address.host().contains("_") && env.flag(CLUSTER)) {
@@ -117,7 +117,7 @@ public record TlsSettings(
         return new TlsConfig(addresses, material::context, clientCertificates, loginFrom, versions, handshakeExecutor);
     }
 
-    /** Returns the TLS versions that the given variable enables. */
+    /** Returns the TLS versions that the given environment variable enables. */
     static List<String> versions(EnvironmentSettings env, String name) {
         return env.list(name, String.join(",", TlsProtocols.VERSIONS)).stream()
                 .map(value -> parseVersion(name, value))

@@ -4,13 +4,13 @@ import io.leveret.node.tls.ClientTls;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 
-/** TLS for the HTTP and OAuth 2 backends. */
+/** Loads the client TLS settings that the HTTP and OAuth 2 authentication backends use for outgoing requests. */
 final class WebTls {
     private WebTls() {}
 
     /**
      * Creates client TLS settings that verify servers by default. Loads the files eagerly, so that a wrong path fails
-     * at startup rather than at the first login. Errors name the given setting.
+     * at startup rather than at the first login. Error messages start with {@code settingName}.
      */
     static ClientTls load(String settingName, Map<String, String> options) {
         try {

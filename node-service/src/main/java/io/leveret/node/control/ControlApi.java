@@ -57,14 +57,14 @@ import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServlet;
 import java.util.HexFormat;
 
-/** Builds the control API. */
+/** Assembles the control API, the HTTP API that each node serves to the admin UI, the CLI and other nodes. */
 public final class ControlApi {
 
     private static final int RECEIVER_ID_BYTES = 8;
 
     private ControlApi() {}
 
-    /** Creates the servlet for a node's control API. It works whatever the state of the broker. */
+    /** Creates the servlet for a node's control API. The servlet responds even while the broker is not running. */
     public static HttpServlet servlet(
             NodeControl node, String secret, NodeClock clock, Randomness randomness, ControlTls tls) {
         ControlSignature signature = new ControlSignature(secret);

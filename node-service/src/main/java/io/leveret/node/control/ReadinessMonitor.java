@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines, for the readiness probe, whether this node's links allow it to serve clients. Only while a link is broken
- * does it poll the other nodes, on its own thread, and apply the {@link ReadinessRule}. Thread-safe.
+ * Determines, for the readiness probe, whether this node is connected well enough to its peers to serve clients. While
+ * an inter-node link is broken, a background thread polls the other nodes and applies the {@link ReadinessRule}.
+ * Thread-safe.
  */
 public final class ReadinessMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
@@ -38,7 +39,7 @@ public final class ReadinessMonitor implements AutoCloseable {
         this.worker = Worker.start("readiness", this::poll, faultHandler);
     }
 
-    /** Never blocks. */
+    /** Whether this node reaches a majority, and no better-connected node should take its clients. Never blocks. */
     public boolean isReady() {
         ControlContext context = node.context();
         return context != null && context.peerLinks().reachesMajority() && !hasAlternative;

@@ -1,4 +1,4 @@
-/** The node's HTTP API for the admin and the CLI. {@link io.leveret.node.control.ControlApi} lists its resources. */
+/** The node's HTTP API, used by the admin UI and the CLI. Start with {@link io.leveret.node.control.ControlApi}. */
 @NullMarked
 package io.leveret.node.control;
 

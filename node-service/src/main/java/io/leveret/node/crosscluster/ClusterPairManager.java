@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the interactions of a cluster pair other than replication: status reports and content verification. The node
- * that owns a vhost's replication link also runs its {@link PairMonitor}. Thread-safe.
+ * Handles the traffic between an active and a passive cluster other than replication: status reports and content
+ * verification. The node that runs a vhost's replication link also runs its {@link PairMonitor}. Thread-safe.
  */
 public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     private final LinkServer linkServer;
@@ -50,7 +50,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
         });
     }
 
-    /** Handles any request from another cluster. The stage never fails: errors are encoded as a refusal. */
+    /** Handles any request from another cluster. The stage never fails: errors are encoded in the response. */
     public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
         if (PairRequest.isPairRequest(request)) {
             return server.handle(vhost, request);
@@ -63,7 +63,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
         return linkServer.handle(vhost, request);
     }
 
-    /** Matches version 1, type 3 and a non-zero digest. The one-off poll of {@code standby follow} has no digest. */
+    /** Whether this is a release 1.0.0 poll: version 1, type 3 and a digest, unlike a "standby follow" check. */
     private static boolean isLegacyPoll(byte[] request) {
         return request.length > 2 + Long.BYTES
                 && request[0] == 1
@@ -75,7 +75,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
         return statuses.list(services.clock().nanoTime());
     }
 
-    /** Removes the remote cluster's URIs from an active vhost, so that it no longer connects to it. Blocks. */
+    /** Removes the remote cluster's URIs from an active vhost, so that this cluster stops contacting it. Blocks. */
     public void removeRemoteUris(VhostName vhost) throws LinkException {
         new LocalVhost(services, vhost).updateState((current, image) -> {
             if (current.role() != VhostReplicationState.Role.ACTIVE) {
@@ -86,11 +86,11 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     }
 
     /**
-     * Runs one verification step. Must be called on the {@link #owner}, and blocks for a few seconds.
+     * Runs one step of comparing a passive vhost with the active one. Call on the {@link #owner} node; blocks briefly.
      *
-     * @param queue null for all queues
+     * @param queue the queue to verify, or null for all queues
      * @param cursor the cursor returned by the previous step, or null for the first step
-     * @param pause sleeps briefly
+     * @param pause called to sleep briefly between retries
      */
     public VerificationView verify(VhostName vhost, @Nullable String queue, @Nullable String cursor, Runnable pause)
             throws LinkException {

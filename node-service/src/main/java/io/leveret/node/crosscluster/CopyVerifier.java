@@ -12,25 +12,26 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one step of {@code standby verify}: see docs/internals/replication.md, "Verification". A step reads checksums
- * for about a second, and then resolves its suspects, so that the next step needs only the cursor. Deterministic, and
- * not thread-safe. Bound: a page of names, two pages of checksums, and {@link #MAX_SUSPECTS} further ids.
+ * Runs one step of {@code standby verify}, which compares a passive vhost's messages with the active one's: see
+ * docs/internals/replication.md, "Verification". A step compares checksums for about a second, and then rechecks the
+ * messages found on only one side, so that the next step needs only a cursor. Holds at most a page of names, two pages
+ * of checksums and {@link #MAX_SUSPECTS} further ids. Deterministic, and not thread-safe.
  */
 final class CopyVerifier {
-    /** Chosen so that a recheck, with one more page from each side, stays below {@link PairRequest#MAX_ID_RANGES}. */
+    /** Mismatched ids after which a step stops reading. Keeps a recheck within {@link PairRequest#MAX_ID_RANGES}. */
     private static final int MAX_SUSPECTS = 4096;
 
     private static final long READ_MILLIS = 1_000;
 
-    /** Retry budget for leader changes. Plus the catch-up time, it must fit in the control request timeout. */
+    /** Time allowed for retries after leader changes. With CATCH_UP_MILLIS, it must fit in the API's timeout. */
     private static final long RETRY_MILLIS = 2_000;
 
     private static final long CATCH_UP_MILLIS = 7_000;
 
-    /** With one recheck, a settlement undone by a failover or a redeclared queue could appear as a difference. */
+    /** Rechecks per mismatch. With only one, a failover or a redeclared queue could look like a real difference. */
     private static final int RECHECKS = 2;
 
-    /** Blocking access to the two clusters. */
+    /** Blocking access to the active and the passive cluster. */
     interface Clusters {
         int queueCount();
 
@@ -41,7 +42,7 @@ final class CopyVerifier {
 
         QueueCopyResponse queryActive(String queue, IdRangeSet ids) throws LinkException;
 
-        /** Returns the current replication progress by queue name, according to the link's status. */
+        /** Returns a lookup from queue name to that queue's current replication progress. */
         Function<String, LinkProgress> linkProgress() throws LinkException;
 
         long nowMillis();
@@ -49,7 +50,7 @@ final class CopyVerifier {
         void pause();
     }
 
-    /** @param untilMillis the link reports all changes before this time as copied; 0 if the copy is incomplete */
+    /** Replication progress of a queue: all changes before {@code untilMillis} are copied (0 if never complete). */
     record LinkProgress(long untilMillis, @Nullable String reason) {}
 
     private final Clusters clusters;
@@ -62,7 +63,7 @@ final class CopyVerifier {
         this.queueFilter = queueFilter;
     }
 
-    /** @param cursor the cursor returned by the previous step, or null for the first step */
+    /** Verifies the next batch of messages. {@code cursor} is from the previous step's result, or null to start. */
     VerificationView step(@Nullable String cursor) throws LinkException {
         QueueComparison last = cursor == null ? null : QueueComparison.fromCursor(cursor);
         List<QueueComparison> checks = new ArrayList<>();
@@ -105,7 +106,7 @@ final class CopyVerifier {
         return clusters.queuesAfter(last == null ? "" : last.name);
     }
 
-    /** Reads the passive side first, so that everything it holds was committed before the active side is queried. */
+    /** Reads a page of checksums from each cluster: passive first, so that it cannot appear ahead of the active. */
     private QueueComparison.PagePair read(String queue, IdRangeSet ids) throws LinkException {
         while (true) {
             long startMillis = clusters.nowMillis();
@@ -123,7 +124,7 @@ final class CopyVerifier {
         }
     }
 
-    /** Rechecks the suspects. A suspect is only a difference if it persists after the link reports having caught up. */
+    /** Rechecks messages found in only one cluster. They count as differences only once replication has caught up. */
     private void resolveSuspects(List<QueueComparison> checks) throws LinkException {
         long deadline = clusters.nowMillis() + CATCH_UP_MILLIS - retryMillis;
         for (int attempt = 0; attempt < RECHECKS; attempt++) {
@@ -150,7 +151,7 @@ final class CopyVerifier {
         checks.forEach(QueueComparison::confirmSuspects);
     }
 
-    /** Whether any queue is slightly behind. Queues that are far behind are not worth waiting for. */
+    /** Whether replication of any queue is about to pass the read time. Queues far behind are not waited for. */
     private static boolean isAnyCatchingUp(
             List<QueueComparison> unresolved, Function<String, LinkProgress> progressOf, long readAtMillis) {
         return unresolved.stream()

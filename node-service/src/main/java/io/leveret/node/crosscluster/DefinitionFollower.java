@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates the active vhost's definitions. Additions and revoked permissions apply immediately. Other removals wait
- * until {@link VhostReplicator} reports that all earlier messages have arrived. Blocking; not thread-safe.
+ * Applies the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
+ * Other removals wait until all earlier messages have been replicated. Blocking, and not thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -50,7 +50,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     /** Pending removals of definitions that the active vhost no longer has. */
     private List<DefinitionChange> removals = List.of();
 
-    /** The encoded removals that were pending at {@link #removalBatchMillis}. They are applied together. */
+    /** The removals (encoded) that were pending at {@link #removalBatchMillis}, and will be applied as one batch. */
     private final Set<ByteBuffer> removalBatch = new HashSet<>();
 
     private long removalBatchMillis;
@@ -58,12 +58,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private Set<String> queuesToDelete = Set.of();
     private Set<String> blockedQueues = Set.of();
 
-    /** The remote users as last copied, so that two links sharing a user do not keep overwriting each other. */
+    /** The active cluster's users when last copied. Stops two links that share a user from overwriting it in turn. */
     private DefinitionsImage copiedUsers = DefinitionsImage.EMPTY;
 
     private Set<UserName> copiedNames = Set.of();
 
-    /** The last local image that was found to need no changes, or whose changes were refused. */
+    /** The local definitions at the last comparison. They are compared again once they change, or a retry is due. */
     private @Nullable DefinitionsImage checkedImage;
 
     private long checkedAtNanos;
@@ -111,8 +111,8 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     /**
-     * Why a definition cannot be replicated, or null. Ignores refused additions while removals are pending, because an
-     * addition may only be waiting for one of them.
+     * Returns why a definition cannot be replicated, or null. While removals are pending, rejected additions are not
+     * reported, because they may only conflict with an object that is about to be removed.
      */
     @Nullable
     String error() {
@@ -168,7 +168,10 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
     }
 
-    /** Omits federation names and grants until their feature flags are on: release 1.0.0 cannot handle them. */
+    /**
+     * Returns the definitions to add locally. Omits federation names and external users' stored permissions until their
+     * feature flags are enabled, because nodes of release 1.0.0 cannot read them.
+     */
     private List<DefinitionChange> additions(Set<UserName> users) {
         List<DefinitionChange> additions = new ArrayList<>(desired.additions(localImage(), users));
         FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
@@ -200,7 +203,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         List<DefinitionChange> due = removals.stream()
                 .filter(change -> removalBatch.contains(VhostDefinitions.encode(change)))
                 .toList();
-        // Removals that block a new queue of the same name go first. The others then also wait for that queue.
+        // First apply the removals that block a new queue of the same name. The rest wait until that is copied.
         List<DefinitionChange> blocking = due.stream()
                 .filter(change -> !blockedQueues.isEmpty()
                         && !Collections.disjoint(queuesDeletedBy(List.of(change), localImage()), blockedQueues))
@@ -263,7 +266,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 .toList();
     }
 
-    /** Computes the user deletions. A user who has permissions in another local vhost is kept. */
+    /** Returns deletions for users that the active cluster no longer has, unless they have local permissions. */
     private List<DefinitionChange> userDeletions(Set<UserName> users) {
         DefinitionsImage image = localImage();
         return users.stream()
@@ -274,7 +277,10 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 .toList();
     }
 
-    /** Deletes all queues and sets their messages aside, because their ids are meaningless in a new pair. */
+    /**
+     * Deletes all queues before replicating from a new cluster, in which their message ids would be meaningless. The
+     * messages are first saved for manual recovery.
+     */
     static void clearQueues(LocalVhost local) throws LinkException {
         DefinitionsImage image = local.services().store().image();
         List<DefinitionChange> removals = new VhostDefinitions(image, local.name()).queueDeletions();

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replication link of release 0.3.0: a shovel from the queue {@code amq.standby} of the active cluster. It runs
- * until both clusters have the feature flag. Deterministic.
+ * Cross-cluster replication as release 0.3.0 set it up: a shovel from the active cluster's {@code amq.standby} queue.
+ * It keeps running until both clusters support the current protocol. Deterministic.
  */
 record LegacyReplicationLink(ParameterDefinition parameter, List<String> source) {
     static boolean isLegacyLink(ParameterDefinition parameter) {
         return ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
     }
 
-    /** Returns the vhost's legacy link, if it is allowed to run and is still as {@code standby follow} created it. */
+    /** Returns the vhost's 0.3.0 replication shovel, if it may run and is unchanged since {@code standby follow}. */
     static Optional<LegacyReplicationLink> find(DefinitionsImage image, VhostName vhost) {
         ParameterDefinition parameter = image.parameter(vhost, ShovelReader.COMPONENT, VhostReplicationState.LINK_NAME);
         ShovelDefinition shovel = parameter == null || !isLegacyLink(parameter) ? null : ShovelReader.read(parameter);

@@ -11,32 +11,35 @@ import java.util.List;
 sealed interface LinkRequest {
     int VERSION = 1;
 
-    /** Requests only the {@link VhostSiteInfo}, which every response includes. */
+    /** Requests only the vhost's replication state ({@link VhostSiteInfo}), which every response includes. */
     record Hello() implements LinkRequest {}
 
-    /** Pairs the vhost as the active side, if unpaired. Raises the revision, so that a restore is detectable. */
+    /** Pairs the remote vhost as the active side. If already paired, bumps its revision so a rollback shows. */
     record Attach() implements LinkRequest {}
 
     /**
-     * One replication round. The response includes the definitions if {@code digest} differs from theirs. Pulls return
-     * messages only if {@code acceptsMessages} is set.
+     * Requests one round of replication. The response includes the vhost's definitions if they do not match
+     * {@code digest}, and includes messages only if {@code acceptsMessages} is set.
      */
     record Poll(long digest, boolean acceptsMessages, List<QueueCopyRequest.Addressed> requests)
             implements LinkRequest {}
 
     /**
-     * A poll whose response includes {@link LinkResponse.Changes}. Requires a {@link VhostSiteInfo} with a history. The
-     * requester has the queue tombstones up to {@code sinceIndex} of the active cluster's metadata.
+     * A {@link Poll} that also requests the changed definitions, and the queues deleted after {@code sinceIndex} in the
+     * active cluster's metadata log. Only for peers whose {@link VhostSiteInfo} has a history.
      */
     record PollChanges(Poll poll, long sinceIndex) implements LinkRequest {}
 
-    /** An {@link Attach} that also records a mark in the history. Requires a {@link VhostSiteInfo} with a history. */
+    /**
+     * Stores a marker in the active cluster's metadata, and bumps the vhost's revision. If the marker is later missing,
+     * that cluster was rolled back. Only for peers whose {@link VhostSiteInfo} has a history.
+     */
     record Mark(String follower) implements LinkRequest {}
 
-    /** Starts a switchover. If the requester's URIs are empty, the active cluster uses those that it has stored. */
+    /** Starts a switchover. {@code returnUris} are the requester's AMQP URIs; if empty, the stored ones are used. */
     record Yield(List<String> returnUris) implements LinkRequest {}
 
-    /** Makes the yielding vhost passive. The requester's {@code epochBase} identifies it as the successor. */
+    /** Ends a switchover by making the active vhost passive. {@code epochBase} identifies the new active cluster. */
     record HandOver(long revision, long epochBase) implements LinkRequest {}
 
     /** Cancels a switchover. */

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The response to a {@link LinkRequest}. It has definitions only if the digest differed and there is no patch. */
+/** The response to a {@link LinkRequest}. {@code definitions} is null if they are unchanged or sent as a patch. */
 record LinkResponse(
         VhostSiteInfo site,
         @Nullable DefinitionsSnapshot definitions,
@@ -23,7 +23,7 @@ record LinkResponse(
         this(site, definitions, responses, Changes.UNKNOWN);
     }
 
-    /** The changes since the last poll: a patch for the requester's definitions, and tombstones (null if unknown). */
+    /** Changes since the last poll: a patch to the definitions, and the deleted or lost queues (null if unknown). */
     record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
         static final Changes UNKNOWN = new Changes(null, null);
 
@@ -75,7 +75,7 @@ record LinkResponse(
             out.putBytes(definitions.bytes());
         }
         out.putList(responses, QueueCopyCodec::write);
-        // Release 1.0.0 stops reading here.
+        // The remaining fields are optional, and release 1.0.0 ignores them.
         ReplicationLineage lineage = site.history();
         if (lineage != null) {
             out.putShortText(lineage.follower());

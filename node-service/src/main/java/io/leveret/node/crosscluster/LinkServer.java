@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of another cluster's replication link, on any node. The sessions live on the queue leaders, so
- * the only state between requests is the latest definition snapshots and the {@link QueueTombstones}. Thread-safe.
- * Bound: one request per administrator channel.
+ * Serves replication requests from a passive cluster, on any node of the active one. Per-queue state is kept by the
+ * queue leaders, so this class holds only recent definition snapshots and the {@link QueueTombstones}. Each client
+ * channel, which needs an administrator, has at most one request in flight. Thread-safe.
  */
 public final class LinkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
@@ -35,7 +35,7 @@ public final class LinkServer implements AutoCloseable {
     private final LinkServices services;
     private final WorkerPool pollPool = new WorkerPool("replication", THREADS, MAX_QUEUED_REQUESTS);
 
-    /** A separate pool, because role changes block and must not delay the polls of other vhosts. */
+    /** Runs active/passive role changes, which block and so must not delay replication of other vhosts. */
     private final WorkerPool rolePool = new WorkerPool("replication-roles", 1, MAX_QUEUED_REQUESTS);
 
     private final Map<VhostName, SnapshotCache> snapshotsByVhost = new ConcurrentHashMap<>();
@@ -43,13 +43,13 @@ public final class LinkServer implements AutoCloseable {
 
     public LinkServer(LinkServices services) {
         this.services = services;
-        // Register early, so that the tombstones are never older than the published image.
+        // Register as an early listener, so that a queue deletion is recorded before any request can see it.
         services.store().addEarlyListener(tombstones);
     }
 
-    /** Handles a request. The stage never fails: errors are encoded as a refusal. */
+    /** Handles a request from a passive cluster. The stage never fails: errors are encoded in the response. */
     public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
-        // Wait for current metadata, or a deposed leader could respond that nothing has changed.
+        // Wait for up-to-date metadata, or a stale queue leader could report that nothing has changed.
         return services.store()
                 .clusterUpToDate()
                 .thenComposeAsync(image -> handle(image, vhost, LinkRequest.decode(request)), pollPool)
@@ -86,7 +86,7 @@ public final class LinkServer implements AutoCloseable {
         return VhostSiteInfo.of(services.store().storeId(), image, vhost);
     }
 
-    /** @param sinceIndex null if the requester does not support {@link LinkResponse.Changes} */
+    /** Serves one replication round. {@code sinceIndex} is null if the peer is too old for incremental changes. */
     private CompletionStage<LinkResponse> handlePoll(
             ClusterImage image, VhostName vhost, LinkRequest.Poll poll, @Nullable Long sinceIndex) {
         if (!poll.requests().stream()
@@ -139,7 +139,7 @@ public final class LinkServer implements AutoCloseable {
         }
     }
 
-    /** Pairs the vhost or raises its revision, except while yielding, when the revision identifies the switchover. */
+    /** Pairs an unpaired vhost, or else bumps its revision, unless a switchover is using that revision as its id. */
     private VhostReplicationState attach(VhostReplicationState current) {
         if (!current.isPaired()) {
             return current.with(newPair());
@@ -159,7 +159,7 @@ public final class LinkServer implements AutoCloseable {
         return new VhostReplicationState.Pair(HexFormat.of().formatHex(id), 0);
     }
 
-    /** Verifies that this cluster can replicate from the other one, before any publishers are blocked. */
+    /** Verifies that this cluster could replicate in reverse, before a switchover blocks any publishers. */
     private List<String> verifyReturnUris(LocalVhost vhost, List<String> provided) throws LinkException {
         VhostReplicationState local = vhost.replication();
         List<String> uris = provided.isEmpty() ? local.source() : provided;

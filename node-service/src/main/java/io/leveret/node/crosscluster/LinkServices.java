@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The node services that replication links use. {@code alarm} supplies why publishers are blocked, or null. */
+/** Dependencies of cross-cluster replication. {@code alarm} returns the reason publishers are blocked, or null. */
 public record LinkServices(
         MetadataStore store,
         LeaderDispatcher leaders,
@@ -26,7 +26,7 @@ public record LinkServices(
         SerialExecutor timers,
         NodeClock clock,
         Randomness randomness) {
-    /** See {@link QueueCopyDispatcher#dispatch}. */
+    /** Sends replication requests to the leaders of this cluster's queues. See {@link QueueCopyDispatcher#dispatch}. */
     @FunctionalInterface
     public interface LeaderDispatcher {
         CompletableFuture<List<QueueCopyResponse>> dispatch(

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state of a replication link for one connection to the active cluster. Blocking, and not thread-safe. */
+/** Replicates one passive vhost over a single connection to the active cluster. Blocking, and not thread-safe. */
 final class LinkSession implements VhostReplicator.ClusterAccess {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
     private static final long STORE_INTERVAL_MILLIS = 60_000;
 
-    /** Range of the random offset that gives two passive clusters of one active cluster different epoch bases. */
+    /** Range of a random offset added to queue epochs, so that two passive clusters do not use the same epochs. */
     private static final int EPOCH_BASE_JITTER = 1 << 24;
 
     private final LocalVhost local;
@@ -37,7 +37,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     private @Nullable String alarm;
     private boolean hasTriedLegacyCleanup;
 
-    /** The active cluster's metadata index at the last mark, and at the last comparison. */
+    /** The active cluster's metadata index when a rollback marker was last stored, and when ids were last compared. */
     private long markedIndex;
 
     private long comparedIndex;
@@ -54,7 +54,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         if (pairId.isEmpty()) {
             remoteSite = active.send(new LinkRequest.Attach()).site();
             DefinitionFollower.clearQueues(local);
-            // An empty copy has no queues in doubt.
+            // The vhost is now empty, so earlier queue losses in the active cluster cannot affect it.
             pairId = updateState((current, image) -> current.with(remoteSite.pair())
                             .with(remoteSite.copiedUntil(0))
                             .with(current.history().withoutMark().withCheckedIndex(remoteSite.metadataIndex())))
@@ -74,7 +74,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                 local.services().randomness()::nextLong);
     }
 
-    /** Whether the vhost's role, source and pair are unchanged since this session started. */
+    /** Whether the vhost is still passive, and replicates from the same cluster and URIs as when this session began. */
     boolean isStillValid(VhostReplicationState current) {
         return current.role() == VhostReplicationState.Role.PASSIVE
                 && current.source().equals(uris)
@@ -90,7 +90,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         });
     }
 
-    /** Returns the state that the passive vhost must store before it accepts any data from the remote site. */
+    /** Returns the replication state that the passive vhost must store before it accepts the active cluster's data. */
     private VhostReplicationState align(VhostReplicationState current, ClusterImage image) throws LinkException {
         String error = remoteSite.incompatibilityReason(current);
         if (error != null) {
@@ -101,7 +101,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                         ? current
                         : current.with(remoteSite.pair()).with(current.history().withoutMark());
         if (remoteSite.epochBase() != current.progress().activeBase()) {
-            // The active cluster may have lost queues in a forced start, so local-only data must be set aside.
+            // The active cluster may have lost queues in a force_boot, so recheck everything before deleting messages.
             next = next.with(remoteSite.copiedUntil(0)).with(next.history().withCheckedIndex(0));
         }
         long base = EpochRanges.requiredPassiveBase(
@@ -136,7 +136,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         }
     }
 
-    /** Stores the progress, so that the link's next node can report the lag even if the active cluster is gone. */
+    /** Stores the replication progress, so that another node can report the lag even if the active cluster is down. */
     void storeProgress() throws LinkException {
         long untilMillis = replicator.syncedUntilMillis();
         updateState((current, image) -> remoteSite.incompatibilityReason(current) == null
@@ -156,7 +156,10 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                 && !withCheckedIndex(current).equals(current);
     }
 
-    /** Sets the checked index, capped at the last mark, because a rolled-back cluster may reuse later indexes. */
+    /**
+     * Records the index in the active cluster's metadata log up to which queue deletions have been processed. It is
+     * capped at the last rollback marker, because a rolled-back cluster may reuse later indexes.
+     */
     private VhostReplicationState withCheckedIndex(VhostReplicationState current) {
         return current.with(current.history()
                 .withCheckedIndex(
@@ -164,8 +167,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     /**
-     * Records a mark that is later than the epochs of all leaders that have responded. If the active cluster is rolled
-     * back and reuses those epochs, the missing mark reveals it.
+     * Stores a rollback marker in the active cluster's metadata, after the leader epochs seen so far. If that cluster
+     * is later rolled back and reuses those epochs, the missing marker reveals it.
      */
     private void recordMark() throws LinkException {
         String stored = local.replication().history().follower();
@@ -189,7 +192,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         }
     }
 
-    /** Whether the legacy shovel is still running, in which case it may redeclare its queue. */
+    /** Whether the replication shovel of release 0.3.0 is still running, in which case it may redeclare its queue. */
     private boolean isLegacyLinkRunning() {
         return local.services()
                 .store()
@@ -231,7 +234,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         if (response.responses().stream().anyMatch(QueueCopyResponse.Compared.class::isInstance)) {
             comparedIndex = remoteSite.metadataIndex();
         }
-        // A yielding vhost's revision identifies its switchover, and a mark would change it, so defer the mark.
+        // Store no rollback marker during a switchover: it would change the revision that identifies the switchover.
         if (comparedIndex > markedIndex && remoteSite.role() == VhostReplicationState.Role.ACTIVE) {
             recordMark();
         }
@@ -265,7 +268,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         return replicator;
     }
 
-    /** The reason why the last round did not copy everything it should have, or null. */
+    /** Returns why the last replication round could not copy everything, or null. */
     @Nullable
     String error() {
         return alarm == null

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a replication link after its last round, which ended at {@code roundEndMillis} (0 before the first).
- * For {@code untilMillis}, see {@link CopyProgress#syncedUntilMillis}. Deterministic.
+ * The status of cross-cluster replication after its last round, which ended at {@code roundEndMillis} (0 if none).
+ * {@code untilMillis} is the {@link CopyProgress#syncedUntilMillis} of the whole vhost. Deterministic.
  */
 record LinkStatus(
         long untilMillis,
@@ -32,7 +32,7 @@ record LinkStatus(
         return new LinkStatus(untilMillis, 0, queues, copiedMessages, reason);
     }
 
-    /** @param node null if no node reports the link */
+    /** Converts this status for the API. {@code node} runs the replication link, and is null if none responded. */
     StandbyView toView(
             VhostName vhost,
             VhostReplicationState stored,

@@ -50,7 +50,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         VhostReplicationState apply(VhostReplicationState current, ClusterImage image) throws LinkException;
     }
 
-    /** The vhost's replication state, as applied on this node. */
+    /** Returns the vhost's replication state from this node's copy of the cluster metadata. */
     VhostReplicationState replication() {
         return services.store().image().replication(name);
     }
@@ -111,7 +111,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         return await(services.leaders().dispatch(services.store().cluster(), name, requests, false));
     }
 
-    /** Returns the first of these queues that has messages or does not respond. */
+    /** Returns the first of these queues that is not empty, or whose leader does not respond. */
     Optional<String> firstWithMessages(Collection<String> queues) throws LinkException {
         List<QueueCopyRequest.Addressed> requests = queues.stream()
                 .map(queue -> new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, MessageId.ZERO)))
@@ -124,7 +124,7 @@ record LocalVhost(LinkServices services, VhostName name) {
                 .findFirst();
     }
 
-    /** Sets aside a queue's messages from the given id onwards, before the queue is deleted. */
+    /** Saves a queue's messages from the given id onwards for manual recovery, before the queue is deleted. */
     void setAsideFrom(String queue, MessageId fromId, String reason) throws LinkException {
         QueueCopyResponse response = queryLeaders(
                         List.of(new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, fromId))))
@@ -142,7 +142,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         }
     }
 
-    /** Copies messages to this node's data directory, without removing them from their queue. */
+    /** Saves messages in this node's data directory for manual recovery, without removing them from their queue. */
     void setAside(String queue, IdRangeSet ids, String reason) throws LinkException {
         ClusterImage image = services.store().cluster();
         QueuePlacement placement = image.placement(new QueueName(name, queue));

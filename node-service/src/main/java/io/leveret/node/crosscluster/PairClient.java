@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Sends {@link PairRequest}s to the remote cluster, and decodes the responses. Blocking, and not thread-safe. */
 record PairClient(RemoteClusterConnection remote) {
-    /** The error text with which release 1.0.0 refuses all of these requests. */
+    /** Part of the error message with which release 1.0.0 rejects any {@link PairRequest}. */
     private static final String UNKNOWN_TYPE_ERROR = "a replication request of type";
 
     /** Sends a status report. Clusters that do not support reports ignore it. */

@@ -29,10 +29,10 @@ final class PairMonitor implements VhostTaskManager.Task {
     private static final long STEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Backoff after a refused login, because the remote cluster logs each one. */
+    /** Backoff after a refused login. Long, because the remote cluster logs every failed attempt. */
     private static final long REFUSED_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Placeholder cluster id for the result of this cluster's own probe. */
+    /** Stand-in cluster id under which the result of probing the remote cluster for split brain is cached. */
     private static final String PROBE_CLUSTER_ID = "probed";
 
     private final LocalVhost local;
@@ -48,7 +48,7 @@ final class PairMonitor implements VhostTaskManager.Task {
     private int failures;
     private boolean isDualActive;
 
-    /** The cluster name at the last step, or null if the vhost was not active then. */
+    /** This cluster's name at the last check, used to detect a rename. Null if the vhost was not active then. */
     private @Nullable String clusterName;
 
     /** @param linkState supplies the state of the replication link, which runs on the same node */
@@ -120,20 +120,20 @@ final class PairMonitor implements VhostTaskManager.Task {
     private void sendReport(RemoteClusterConnection active, VhostReplicationState current) throws LinkException {
         StandbyView.Link state = linkState.get();
         if (state != null) {
-            // Add a prefix, because the reason is shown in the active cluster but applies to this one.
+            // Say where the error occurred, because the active cluster displays it but it concerns this cluster.
             String reason = state.reason() == null ? null : "on the follower: " + state.reason();
             new PairClient(active).sendReport(toReport(current, state.state(), state.lagMillis(), reason));
         }
         VhostSiteInfo site = active.send(new LinkRequest.Hello()).site();
-        // Consumer activity in a diverged history must not auto-delete a queue whose messages exist only locally.
+        // Only follow a compatible cluster's consumers, or auto-delete could drop messages that exist only here.
         if (site.role() != VhostReplicationState.Role.PASSIVE && site.incompatibilityReason(current) == null) {
             QueueInspector.syncConsumerPresence(local, active);
         }
     }
 
     /**
-     * Checks whether both sides are active. The local role and term must hold before and after the request, which
-     * proves that both were active at the same moment.
+     * Checks whether the vhost is active in both clusters (split brain). The local role and term must be the same
+     * before and after the request, which proves that both were active at the same moment.
      */
     private void probe(RemoteClusterConnection other) throws LinkException {
         VhostReplicationState before = local.awaitCurrentImage().definitions().replication(local.name());
@@ -145,7 +145,7 @@ final class PairMonitor implements VhostTaskManager.Task {
                         .noneMatch(VhostReplicationState.Role.PASSIVE::equals)
                 && current.pair().equals(before.pair())
                 && site.pair().isSame(current.pair())
-                // After a failover, a DNS name may resolve to this cluster.
+                // Rule out having connected to this same cluster, as a DNS name may do after a failover.
                 && !site.belongsTo(image);
         if (!isDualActive) {
             statuses.remove(local.name(), PROBE_CLUSTER_ID);

@@ -8,20 +8,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An auxiliary request between the clusters of a pair: see docs/internals/formats.md, "Requests beside the link". None
- * of them changes stored state.
+ * A status or verification request between an active and a passive cluster. Changes no stored state. See
+ * docs/internals/formats.md, "Requests beside the link".
  */
 sealed interface PairRequest {
     int VERSION = 1;
 
-    /** Lower type codes belong to {@link LinkRequest}. */
+    /** The lowest wire type code of these requests. Lower codes belong to {@link LinkRequest}. */
     int FIRST_TYPE = 32;
 
     int MAX_TEXT_LENGTH = 1000;
     int MAX_QUEUES = 1000;
     int MAX_ID_RANGES = 8192;
 
-    /** Reports the sender's status. {@code state} is that of its link, or empty if the sender is active. */
+    /** Reports the sender's status. {@code state} is its replication link's state, or empty if the sender is active. */
     record Report(
             String clusterId,
             String name,
@@ -53,7 +53,7 @@ sealed interface PairRequest {
     /** Requests the names of up to {@link #MAX_QUEUES} replicated queues that sort after the given name. */
     record ListQueues(String after) implements PairRequest {}
 
-    /** Requests the checksums of the oldest messages with the given ids. */
+    /** Requests one page of message checksums from a queue, for the lowest of the given message ids. */
     record Checksum(String queue, IdRangeSet ids) implements PairRequest {}
 
     static boolean isPairRequest(byte[] bytes) {

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Handles {@link PairRequest}s. Thread-safe. Bound: one request per administrator channel. */
+/** Serves {@link PairRequest}s from another cluster, at most one at a time per client channel. Thread-safe. */
 final class PairServer implements AutoCloseable {
-    /** The remote cluster matches on this exact text. */
+    /** The remote cluster matches this exact error message, so it must not change. */
     static final String FLAG_DISABLED_ERROR = "its feature flag " + Feature.STANDBY_VERIFY.flag() + " is disabled";
 
     private static final int MAX_QUEUED_REQUESTS = 10_000;
@@ -26,7 +26,7 @@ final class PairServer implements AutoCloseable {
         this.statuses = statuses;
     }
 
-    /** Handles a request. The stage never fails: errors are encoded as a refusal. */
+    /** Handles a request from another cluster. The stage never fails: errors are encoded in the response. */
     CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
         return services.store()
                 .clusterUpToDate()

@@ -15,19 +15,19 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a {@link CopyVerifier}'s comparison of one queue. It covers the messages that either side had when the
- * first page was read. A message or queue that exists on only one side is a <i>suspect</i>, because the change may
- * still be in flight. Deterministic, and not thread-safe.
+ * Compares one queue between the active and the passive cluster for {@link CopyVerifier}. Covers the messages that
+ * either side had when the first page was read. A message or queue that exists on only one side is a <i>suspect</i>
+ * rather than a difference, because the change may still be in flight. Deterministic, and not thread-safe.
  */
 final class QueueComparison {
     private static final int CURSOR_VERSION = 1;
     private static final int MAX_CURSOR_LENGTH = 8192;
     private static final int MAX_REASON_LENGTH = 500;
 
-    /** The responses of the passive and the active leader. If the passive leader refused, both hold its refusal. */
+    /** One page of checksums from each cluster. If the passive cluster returned an error, both hold that error. */
     record PagePair(QueueCopyResponse passive, QueueCopyResponse active) {}
 
-    /** Fetches from both sides the checksums of the oldest messages with the given ids. */
+    /** Fetches one page of message checksums from both clusters, for the lowest of the given message ids. */
     @FunctionalInterface
     interface PageReader {
         PagePair read(String queue, IdRangeSet ids) throws LinkException;
@@ -42,7 +42,7 @@ final class QueueComparison {
         DIFFERENT
     }
 
-    /** The ids in a page that exist on only one side, and the queue's incarnation on each side (0 if it is absent). */
+    /** The message ids of a page that only one cluster has, and the queue's incarnation in each (0 if absent). */
     private record Difference(
             MessageId to,
             MessageId last,
@@ -58,7 +58,7 @@ final class QueueComparison {
     final String name;
     private MessageId lastComparedId = MessageId.ZERO;
 
-    /** The last id to compare; {@link MessageId#LAST} until the first page is read. */
+    /** The last message id to compare; {@link MessageId#LAST} until the first page is read. */
     private MessageId endId = MessageId.LAST;
 
     private long compared;
@@ -72,7 +72,7 @@ final class QueueComparison {
     private IdRangeSet passiveOnly = new IdRangeSet();
     private IdRangeSet activeOnly = new IdRangeSet();
 
-    /** The page that showed the queue to exist on only one side, or null. */
+    /** The first page's result if it showed that only one of the clusters has the queue, otherwise null. */
     private @Nullable Difference oneSidedPage;
 
     QueueComparison(String name) {
@@ -87,7 +87,7 @@ final class QueueComparison {
         return oneSidedPage != null || !passiveOnly.isEmpty() || !activeOnly.isEmpty();
     }
 
-    /** Compares the next page, and returns the number of new suspects. */
+    /** Compares the next page of messages, and returns how many of them were found in only one cluster. */
     long readNext(PageReader reader) throws LinkException {
         Difference page = compare(reader, IdRangeSet.range(lastComparedId.next(), endId));
         if (page == null) {
@@ -106,7 +106,7 @@ final class QueueComparison {
         return page.passiveOnly.size() + page.activeOnly.size();
     }
 
-    /** Reads the suspects again, and keeps those that still exist only on the same side. */
+    /** Rechecks the messages that were found in only one cluster, and keeps those for which that is still true. */
     void recheck(PageReader reader) throws LinkException {
         IdRangeSet remaining = passiveOnly.copy();
         remaining.addAll(activeOnly);
@@ -132,7 +132,7 @@ final class QueueComparison {
         skipped += totalBeforeRecheck - compared - stillPassiveOnly.size() - stillActiveOnly.size();
     }
 
-    /** Compares one page, and updates the counts. Returns null, ending the comparison, if a leader refuses. */
+    /** Compares one page and updates the counts. If either cluster returns an error, gives up and returns null. */
     private @Nullable Difference compare(PageReader reader, IdRangeSet ids) throws LinkException {
         PagePair pages = reader.read(name, ids);
         if (!(pages.passive instanceof QueueCopyResponse.Checksums passivePage
@@ -181,12 +181,12 @@ final class QueueComparison {
                 .toList();
     }
 
-    /** Reports the queue as behind: the link has not caught up, so the suspects may still be in flight. */
+    /** Reports the queue as lagging rather than different, because its mismatches may be changes still in flight. */
     void markBehind(String detail) {
         countSuspects(Finding.BEHIND, detail);
     }
 
-    /** Reports the remaining suspects as differences. */
+    /** Reports the messages that are still found in only one cluster as real differences. */
     void confirmSuspects() {
         String description = oneSidedPage != null
                 ? oneSidedPage.passiveIncarnation == 0
@@ -234,7 +234,7 @@ final class QueueComparison {
         return new VerificationView.Queue(name, result, compared, different, missing, extra, skipped, reason);
     }
 
-    /** Encodes the state as a cursor. Suspects are omitted, because none remain after a step. */
+    /** Encodes the comparison state as a cursor for the next step. No unresolved mismatches remain at this point. */
     String toCursor() {
         RecordWriter out = new RecordWriter();
         out.putByte(CURSOR_VERSION);

@@ -11,28 +11,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which replicated messages were intentionally deleted along with their queue. A deletion only covers what the
- * active queue still held, so it is ignored while the queue is in doubt, that is, from a possible loss until the next
- * comparison. Deterministic, and not thread-safe. Bound: one entry per replicated queue.
+ * Tracks which replicated messages were intentionally deleted with their queue in the active cluster, so that the
+ * passive cluster may drop them. After the active queue may have lost messages, it is "in doubt" and its deletion is
+ * ignored until both sides are compared again. Holds one entry per queue. Deterministic; not thread-safe.
  */
 final class QueueDeletionTracker {
     private final Set<String> queuesInDoubt = new HashSet<>();
 
-    /** For each queue, the last epoch covered by its latest valid deletion. */
+    /** For each queue, the last leader epoch whose messages were intentionally deleted along with the queue. */
     private final Map<String, Long> deletedEpochs = new HashMap<>();
 
-    /** Queues whose most recent event is a valid deletion. */
+    /** Queues that the active cluster has intentionally deleted, and that have not been seen there since. */
     private final Set<String> deletedQueues = new HashSet<>();
 
     private long receivedIndex;
     private long checkedIndex;
 
-    /** The index that becomes the checked index once the copy is complete up to {@link #pendingMillis} (0 if none). */
+    /** The next value of {@link #checkedIndex}, effective once replication reaches {@link #pendingMillis}. */
     private long pendingIndex;
 
     private long pendingMillis;
 
-    /** @param checkedIndex see {@link #checkedIndex}; 0 puts all queues in doubt */
+    /** @param checkedIndex the stored {@link #checkedIndex}; if 0, every queue is assumed to have lost messages */
     QueueDeletionTracker(long checkedIndex) {
         this.receivedIndex = checkedIndex;
         this.checkedIndex = checkedIndex;
@@ -43,14 +43,14 @@ final class QueueDeletionTracker {
         return receivedIndex;
     }
 
-    /** The index from which a new link can resume: no queue was in doubt, and all deletions were applied. */
+    /** The remote metadata index to resume from: all deletions up to it are applied, and no loss is unresolved. */
     long checkedIndex() {
         return checkedIndex;
     }
 
     /**
-     * Records the deletions and losses that a poll returned for the passive vhost's {@code queues}. The tombstones are
-     * those since {@link #receivedIndex}, or null if unknown.
+     * Records the queue deletions and message losses that the active cluster reported up to metadata {@code index}. If
+     * {@code tombstones} is null (unknown), all of the local {@code queues} are assumed to be affected by a loss.
      */
     void recordTombstones(@Nullable List<QueueTombstones.Tombstone> tombstones, long index, Set<String> queues) {
         if (tombstones == null || receivedIndex == 0) {
@@ -75,7 +75,7 @@ final class QueueDeletionTracker {
         }
     }
 
-    /** Records an active leader's response, and reclassifies its deleted messages from unknown to settled. */
+    /** Adjusts an active leader's response, so that messages deleted with their queue count as settled, not lost. */
     QueueCopyResponse applyDeletions(String queue, QueueCopyResponse response) {
         if (response instanceof QueueCopyResponse.Batch) {
             queuesInDoubt.remove(queue);
@@ -94,13 +94,13 @@ final class QueueDeletionTracker {
         return deletedQueues.contains(queue);
     }
 
-    /** Returns the first message id that no deletion covers. */
+    /** Returns the lowest message id that was not removed by an intentional deletion of this queue. */
     MessageId firstUndeletedId(String queue) {
         Long epoch = deletedEpochs.get(queue);
         return epoch == null ? MessageId.ZERO : new MessageId(epoch + 1, 0);
     }
 
-    /** Called at the end of a round. The copy is complete up to {@code untilMillis}. */
+    /** Called after each replication round. All changes made before {@code untilMillis} have been copied. */
     void onRoundCompleted(long roundStartMillis, long untilMillis) {
         if (pendingMillis == 0 && queuesInDoubt.isEmpty()) {
             pendingIndex = receivedIndex;

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Queries this cluster's leaders about a vhost's replicated queues. The returned stages never fail. Thread-safe. */
+/** Queries the local cluster's queue leaders for a vhost's checksums and consumers. Stages never fail. Thread-safe. */
 record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost) {
-    /** Whether all nodes support these requests. */
+    /** Whether all nodes of this cluster support checksum and consumer status queries. */
     boolean isEnabled() {
         return new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY);
     }
@@ -27,7 +27,7 @@ record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost
         return new VhostDefinitions(image.definitions(), vhost).queues();
     }
 
-    /** See {@link PairRequest.ListQueues}. */
+    /** Returns one sorted page of the replicated queue names that follow {@code after}. */
     List<String> namesAfter(String after) {
         return queueNames().stream()
                 .filter(name -> name.compareTo(after) > 0)

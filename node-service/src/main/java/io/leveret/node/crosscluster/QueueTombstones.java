@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records recent deletions and losses of queues in replicated vhosts, as applied on this node, so that a passive
- * cluster can determine why something is missing. Thread-safe. Bound: {@link #MAX_ENTRIES} entries, in memory only.
+ * Records which queues of replicated vhosts were recently deleted or lost messages, so that a passive cluster can
+ * distinguish a deletion from data loss. Holds at most {@link #MAX_ENTRIES} entries, in memory only. Thread-safe.
  */
 final class QueueTombstones implements MetadataListener {
     private static final int MAX_ENTRIES = 50_000;
@@ -33,7 +33,7 @@ final class QueueTombstones implements MetadataListener {
 
     private final Deque<Entry> entries = new ArrayDeque<>();
 
-    /** The metadata index after which the entries are complete. */
+    /** Every deletion or loss after this metadata index is in {@link #entries}. Earlier ones may be missing. */
     private long completeAfterIndex = Long.MAX_VALUE;
 
     @Override
@@ -67,7 +67,7 @@ final class QueueTombstones implements MetadataListener {
         if (before == null || (after != null && after.lossyEpoch() == before.lossyEpoch())) {
             return null;
         }
-        // Deleting a leaderless queue counts as a loss: its messages were given up only because they were unreachable.
+        // Deleting a leaderless queue counts as data loss: the operator gave up messages that were unreachable.
         boolean isDeletion = after == null && isIntentional && before.leader() != null;
         return new Tombstone(change.queue().value(), isDeletion ? before.epoch() : 0);
     }

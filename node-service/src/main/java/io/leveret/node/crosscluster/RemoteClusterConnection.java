@@ -63,7 +63,7 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
                 .toList();
     }
 
-    /** Connects to the first node that accepts. Starts at {@code startIndex}, so that a retry can try another. */
+    /** Connects to the first reachable URI, starting at {@code startIndex} so that a retry can try another node. */
     static RemoteClusterConnection connect(List<String> uris, VhostName vhost, int startIndex, NodeClock clock)
             throws LinkException {
         List<BrokerAddress> addresses = parseAddresses(uris, vhost);

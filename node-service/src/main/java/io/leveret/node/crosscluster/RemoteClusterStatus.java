@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The latest status that one node has received from a remote cluster. {@code cluster} is that cluster's id, or empty if
- * it sends none, and {@code isActive} is the vhost's role there. Deterministic.
+ * The latest status of a vhost that one node has received from a remote cluster. {@code cluster} is that cluster's id,
+ * or empty if it sends none. {@code isActive} is whether the vhost is active there. Deterministic.
  */
 public record RemoteClusterStatus(String vhost, String cluster, boolean isActive, StandbyView.Follower follower) {
-    /** A cluster counts as silent after this time, which is three times the longest report interval. */
+    /** A remote cluster is reported as "silent" after this long, which is three times its longest report interval. */
     private static final long SILENCE_TIMEOUT_MILLIS = 15_000;
 
     /** Adds the remote statuses collected from all nodes to the view of a non-passive vhost. */
@@ -22,7 +22,7 @@ public record RemoteClusterStatus(String vhost, String cluster, boolean isActive
                         status.cluster,
                         status,
                         (first, second) -> first.ageMillis() < second.ageMillis() ? first : second));
-        // Polls from any follower also refresh the unnamed entry, so drop it if a named follower explains it.
+        // The entry for 1.0.0 clusters (empty id) is refreshed by any poll. Drop it if a known cluster reports.
         RemoteClusterStatus unnamed = latest.get("");
         if (unnamed != null
                 && latest.values().stream()

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The latest status of each remote cluster, in memory. Thread-safe. Bound: {@link #MAX_CLUSTERS} per vhost. */
+/** Caches the latest status report of each remote cluster, for at most {@link #MAX_CLUSTERS} per vhost. Thread-safe. */
 final class RemoteClusterStatusCache {
-    /** Placeholder for a follower of release 1.0.0, which replicates but sends no reports. */
+    /** Stand-in report for a passive cluster of release 1.0.0, which replicates but sends no status reports. */
     static final PairRequest.Report UNNAMED_FOLLOWER = new PairRequest.Report(
             "", "", "", "unknown", null, "it runs release 1.0.0, which does not report its state");
 

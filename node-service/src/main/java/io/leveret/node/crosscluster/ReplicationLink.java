@@ -16,21 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one passive vhost's replication rounds on a dedicated thread, reconnecting on failure. Thread-safe. */
+/** Replicates one vhost from the active cluster on a dedicated thread, reconnecting on failure. Thread-safe. */
 final class ReplicationLink implements VhostTaskManager.Task {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationLink.class);
 
-    /** Pause between rounds. The lag is about two rounds, and each round visits every queue. */
+    /** Pause between replication rounds. Each round polls every queue, and the lag is about two rounds. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_PER_QUEUE = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Interval between attempts to convert a legacy link. Long, because release 0.3.0 logs a warning for each. */
+    /** Interval between attempts to replace a 0.3.0 replication shovel. Long, as a 0.3.0 peer logs each attempt. */
     private static final long CONVERSION_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Memory per round. A full round fetches about 2 MiB from each active node, held encoded and decoded. */
+    /** Memory reserved per replication round, which holds about 2 MiB per active node, both encoded and decoded. */
     private static final long ROUND_BYTES = 12 << 20;
 
     private static final long MEMORY_WAIT_REPORT_MILLIS = 5_000;
@@ -43,7 +43,7 @@ final class ReplicationLink implements VhostTaskManager.Task {
     private volatile boolean isStopped;
     private @Nullable RemoteClusterConnection remote;
     private @Nullable LinkSession session;
-    /** The memory reservation for the next round. */
+    /** Completes when the memory for the next replication round is reserved. Null if none has been requested. */
     private @Nullable CompletableFuture<Void> reservation;
 
     private long previouslyCopied;
@@ -110,7 +110,7 @@ final class ReplicationLink implements VhostTaskManager.Task {
             disconnect();
         }
         LinkSession currentSession = session == null ? connect(current) : session;
-        // Only a backlog needs a reservation. A link that keeps up uses little memory, and a switchover must not wait.
+        // Reserve memory only to copy a backlog. Steady replication needs little, and a switchover must not wait.
         if (currentSession.replicator().isBehind() && switchover.waitingFor() == null && !tryReserveMemory()) {
             return awaitMemory();
         }
@@ -162,7 +162,7 @@ final class ReplicationLink implements VhostTaskManager.Task {
     }
 
     private LinkSession connect(VhostReplicationState current) throws LinkException {
-        // Rotate the first address, because a node may accept connections and then fail.
+        // Start at a different URI after each failure, because a node may accept connections and then fail.
         remote = RemoteClusterConnection.connect(
                 current.source(), local.name(), failures, local.services().clock());
         session = new LinkSession(local, current, remote, status);

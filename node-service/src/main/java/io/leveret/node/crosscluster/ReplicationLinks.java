@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the replication links assigned to this node, and executes operator commands. Two nodes may briefly run the same
- * link, which is safe because each ends the other's sessions. Thread-safe.
+ * Runs the cross-cluster replication links assigned to this node, and executes operator commands. Two nodes may briefly
+ * run the same link, which is safe because each invalidates the other's per-queue state. Thread-safe.
  */
 public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
 
@@ -41,7 +41,7 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
         return new ReplicationLink(new LocalVhost(services, vhost));
     }
 
-    /** The status of each passive vhost whose link runs on this node. */
+    /** Returns the status of each passive vhost whose replication link runs on this node. */
     public List<StandbyView> localStatus() {
         return tasks.values().stream()
                 .map(ReplicationLink::view)
@@ -49,14 +49,14 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
                 .toList();
     }
 
-    /** The status of the vhost's link, or null if it does not run on this node. */
+    /** Returns the status of the vhost's replication link, or null if the link does not run on this node. */
     @Nullable
     StandbyView localStatus(VhostName vhost) {
         ReplicationLink link = tasks.get(vhost);
         return link == null ? null : link.view();
     }
 
-    /** The number of messages that links have set aside on this node, by vhost. Empty while the disk is stalled. */
+    /** Counts, by vhost, the messages that replication set aside on this node. Empty while the disk is stalled. */
     public Map<String, Long> localSetAsideCounts() {
         Map<String, Long> counts = new TreeMap<>();
         for (SetAsideQueue queue :
@@ -68,14 +68,14 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
         return counts;
     }
 
-    /** Builds a vhost's status from the metadata alone, for use when no node reports its link. */
+    /** Builds a vhost's replication status from the cluster metadata alone, for when the link's node is down. */
     public StandbyView storedStatus(VhostName vhost, VhostReplicationState replication) {
         return LinkStatus.NONE
                 .withError("the node that runs the replication link is not responding")
                 .toView(vhost, replication, null, null, services.clock().currentTimeMillis());
     }
 
-    /** Blocks. See {@link VhostRoleChanger#follow}. */
+    /** Makes the vhost a passive copy of the cluster at the URIs. Blocks. See {@link VhostRoleChanger#follow}. */
     public @Nullable String follow(VhostName vhost, List<String> uris, boolean isForced) throws LinkException {
         return new VhostRoleChanger(new LocalVhost(services, vhost)).follow(uris, isForced);
     }
@@ -85,7 +85,7 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
         new VhostRoleChanger(new LocalVhost(services, vhost)).promote(false);
     }
 
-    /** Starts a switchover, on the {@link #owner}. This cluster's URIs may be empty if the other one has them. */
+    /** Starts a switchover; call on the {@link #owner} node. Empty {@code returnUris} means use the stored ones. */
     public void switchOver(VhostName vhost, List<String> returnUris) throws LinkException {
         if (!returnUris.isEmpty()) {
             RemoteClusterConnection.parseAddresses(returnUris, vhost);

@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Caches a vhost's last {@link #MAX_SNAPSHOTS} snapshots, so that followers need only a patch. Thread-safe. */
+/** Caches recent snapshots of a vhost's definitions, so that passive clusters can be sent a diff. Thread-safe. */
 final class SnapshotCache {
-    /** Enough for three followers. Additional followers may receive full snapshots. */
+    /** Enough snapshots to serve diffs to three passive clusters. Additional ones may receive full snapshots. */
     private static final int MAX_SNAPSHOTS = 4;
 
     private final VhostName vhost;
 
-    /** In LRU order. */
+    /** Cached snapshots by digest, least recently used first. */
     private final Map<Long, DefinitionsSnapshot> byDigest = new LinkedHashMap<>(MAX_SNAPSHOTS, 1, true);
 
     private @Nullable DefinitionsImage lastImage;

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The difference between two snapshots, which are sorted lists, with the later one's digest. Deterministic. */
+/** A diff between two snapshots of a vhost's definitions. {@code digest} is the newer one's. Deterministic. */
 record SnapshotPatch(long digest, List<Step> steps) {
     /** An edit that keeps {@code keepCount} definitions, skips {@code dropCount}, and inserts {@code added}. */
     record Step(int keepCount, int dropCount, List<ByteBuffer> added) {}

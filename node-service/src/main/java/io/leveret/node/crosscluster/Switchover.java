@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the active role without losing messages. It advances after each round of the link.
+ * Makes a passive vhost active without losing messages. This state machine advances after each replication round.
  *
  * <pre>
  * requested ──Yield──► draining ──all idle, HandOver──► handed over ──all idle again──► promoted
@@ -41,7 +41,7 @@ final class Switchover {
         this.local = local;
     }
 
-    /** @param returnUris see {@link LinkRequest.Yield} */
+    /** Requests a switchover. {@code returnUris} are this cluster's URIs, for replication in the reverse direction. */
     synchronized void request(List<String> returnUris) {
         if (waitingFor == null) {
             deadlineNanos = local.services().clock().nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
@@ -104,7 +104,7 @@ final class Switchover {
     }
 
     private void drain(LinkSession session) throws LinkException {
-        // Require two idle rounds, because a publish may be in flight between two nodes during one.
+        // Require two idle replication rounds in a row: one round can miss a publish in flight between two nodes.
         idleRounds = checkIdle(session, QueueMode.PAUSED, session.error()) ? idleRounds + 1 : 0;
         if (session.remoteSite().revision() != yieldRevision) {
             fail("the active cluster cancelled it");
@@ -129,7 +129,10 @@ final class Switchover {
         return linkError == null && busy.isEmpty() && session.replicator().hasSyncedDefinitions();
     }
 
-    /** Called when the link fails. It may recover in time, and completes a switchover that was already handed over. */
+    /**
+     * Called when the replication link fails. The switchover fails only after its deadline, because the link may
+     * reconnect in time. If the active cluster has already handed over, it completes after the reconnect.
+     */
     void onLinkFailure(String reason) {
         if (requestedUris != null && isPastDeadline()) {
             fail(reason);

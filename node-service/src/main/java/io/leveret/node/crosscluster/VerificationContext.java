@@ -48,7 +48,7 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
         }
     }
 
-    /** Inspects the local image, which is current enough because this node runs the link and applied its changes. */
+    /** Inspects queues using this node's metadata, which is current because this node applies replicated changes. */
     private QueueInspector localInspector() {
         return new QueueInspector(local.services(), local.services().store().cluster(), local.name());
     }

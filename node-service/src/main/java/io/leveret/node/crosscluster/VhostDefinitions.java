@@ -51,22 +51,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definitions of one vhost that are replicated to a passive cluster, and the changes that bring another image in
- * line with them. Exclusive queues and the objects of a {@link LegacyReplicationLink} are not replicated. Definitions
- * are compared in encoded form, because arguments may contain arrays. Deterministic.
+ * The definitions of one vhost that are replicated to a passive cluster, and the changes that make a target's
+ * definitions match them. Exclusive queues and the objects of a {@link LegacyReplicationLink} are not replicated.
+ * Definitions are compared in encoded form, because arguments may contain arrays. Deterministic.
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
-    /** Release 1.0.0 cannot read grants, so a snapshot wraps them in this global parameter, which is never copied. */
+    /**
+     * Name of a dummy global parameter that wraps a parameter created by an external user in a snapshot. Release 1.0.0
+     * cannot decode such a user's stored permissions, and ignores the wrapper because globals are not replicated.
+     */
     private static final String GRANT_WRAPPER = "with-grant";
 
-    /** @param remove null if the definition can only be replaced */
+    /** The changes that create and remove one definition. {@code remove} is null if it can only be replaced. */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
             return put instanceof DeclareQueue || put instanceof DeclareExchange;
         }
     }
 
-    /** Includes all users, so that the passive side can distinguish a deleted user from a revoked permission. */
+    /** Encodes the definitions. Includes all users, to distinguish a deleted user from a revoked permission. */
     DefinitionsSnapshot snapshot() {
         List<DefinitionChange> changes = new ArrayList<>();
         image.users().keySet().forEach(user -> changes.addAll(userChanges(user, DefinitionsImage.EMPTY)));
@@ -90,7 +93,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 : change;
     }
 
-    /** Replaces a parameter's external author with a user who has no permissions. Null for other changes. */
+    /** For a parameter by an external user, returns a copy whose author has no permissions. Otherwise null. */
     static @Nullable PutParameter withoutGrant(DefinitionChange change) {
         if (change instanceof PutParameter put) {
             Creator creator = put.parameter().creator();
@@ -131,7 +134,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return users;
     }
 
-    /** Returns the changes that give the user the same password, tags and limits in the other image. */
+    /** Returns the changes that give the user in {@code target} the same password, tags and limits as here. */
     List<DefinitionChange> userChanges(UserName name, DefinitionsImage target) {
         List<DefinitionChange> changes = new ArrayList<>();
         UserDefinition user = image.user(name);
@@ -149,7 +152,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return changes;
     }
 
-    /** Returns the changes that remove the other image's surplus. Only the given users' permissions count. */
+    /** Returns the changes that remove what only {@code target} has. Permissions count only for {@code users}. */
     List<DefinitionChange> removals(DefinitionsImage target, Set<UserName> users) {
         List<Entry> desired = entries(users::contains);
         Set<ByteBuffer> puts = encode(desired.stream().map(Entry::put));
@@ -166,7 +169,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return removals;
     }
 
-    /** Returns the changes that add what the other image lacks once the {@link #removals} are applied. */
+    /** Returns the changes that add what {@code target} lacks, assuming that the {@link #removals} are applied. */
     List<DefinitionChange> additions(DefinitionsImage target, Set<UserName> users) {
         Set<ByteBuffer> existing = encode(new VhostDefinitions(target, vhost)
                 .entries(users::contains).stream().map(Entry::put));
@@ -176,7 +179,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .toList();
     }
 
-    /** Returns the changes that delete all queues. A delay queue is deleted through its exchange. */
+    /** Returns the changes that delete all queues. Deleting a delayed-message exchange deletes its internal queue. */
     List<DefinitionChange> queueDeletions() {
         return Stream.<DefinitionChange>concat(
                         image.exchanges(vhost).values().stream()
@@ -186,7 +189,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .toList();
     }
 
-    /** Lists the definitions in creation order. Parameters come last, as a limit may be below the queue count. */
+    /** Lists the definitions in creation order. Parameters come last, or a max-queues limit could block queues. */
     private List<Entry> entries(Predicate<UserName> users) {
         List<Entry> entries = new ArrayList<>();
         VhostDefinition definition = image.vhost(vhost);

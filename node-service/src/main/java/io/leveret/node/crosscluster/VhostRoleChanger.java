@@ -20,8 +20,8 @@ final class VhostRoleChanger {
     }
 
     /**
-     * Makes the vhost a passive copy of the cluster at the URIs. Returns why that cluster is not reachable yet, or
-     * null. If forced, replaces the queues and messages that it lacks, and sets those messages aside.
+     * Makes the vhost a passive copy of the cluster at the URIs. Returns why that cluster is unreachable, or null. With
+     * {@code isForced}, proceeds even if the vhost has queues or messages of its own, which are then set aside.
      */
     @Nullable
     String follow(List<String> uris, boolean isForced) throws LinkException {
@@ -56,7 +56,7 @@ final class VhostRoleChanger {
         }
     }
 
-    /** Replaces the link of release 0.3.0, once the remote cluster supports the new protocol. */
+    /** Replaces the replication shovel of release 0.3.0, once the remote cluster supports the current protocol. */
     void convertLegacyLink(LegacyReplicationLink legacy) throws LinkException {
         try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
                 legacy.source(), local.name(), 0, local.services().clock())) {
@@ -85,7 +85,7 @@ final class VhostRoleChanger {
         return site;
     }
 
-    /** Guards against running the command on the wrong cluster. */
+    /** Throws if the local vhost has messages or extra queues, in case the command was run on the wrong cluster. */
     private void refuseIfInUse(Set<String> queues, RemoteClusterConnection remote) throws LinkException {
         DefinitionsSnapshot snapshot =
                 remote.send(new LinkRequest.Poll(0, false, List.of())).definitions();
@@ -120,7 +120,7 @@ final class VhostRoleChanger {
                 .with(keepsProgress ? current.history() : current.history().withoutMark());
     }
 
-    /** Makes the vhost active, by command or as a switchover's last step. Cancels a yielding vhost's switchover. */
+    /** Makes the vhost active, on command or to finish a switchover. Cancels a switchover away from this cluster. */
     void promote(boolean isSwitchover) throws LinkException {
         Optional<LegacyReplicationLink> legacy =
                 LegacyReplicationLink.find(local.awaitCurrentImage().definitions(), local.name());

@@ -9,9 +9,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a vhost, as one cluster reports it to the other. The responding node's {@code storeId} lets a cluster
- * detect a connection to itself. For a passive vhost, {@code activeEpochBase} is that of the cluster it replicates
- * from. {@code history} is null if the node runs release 1.0.0. Deterministic.
+ * A vhost's replication state, as one cluster reports it to the other. The responding node's {@code storeId} lets a
+ * cluster detect a connection to itself. For a passive vhost, {@code activeEpochBase} is the {@code epochBase} of the
+ * cluster it replicates from. {@code history} is null if the node runs release 1.0.0. Deterministic.
  */
 record VhostSiteInfo(
         UUID storeId,
@@ -43,7 +43,7 @@ record VhostSiteInfo(
         return history == null ? ReplicationLineage.NONE : history;
     }
 
-    /** The last mark that this site holds for a follower, or 0 if none. */
+    /** Returns the last rollback marker that the given passive cluster stored in this cluster, or 0 if none. */
     long markOf(String follower) {
         return lineageOrNone().markOf(follower);
     }
@@ -52,7 +52,7 @@ record VhostSiteInfo(
         return cluster.nodes().values().stream().anyMatch(node -> node.storeId().equals(storeId));
     }
 
-    /** Whether this site has become passive in a switchover to the given vhost, which must now complete it. */
+    /** Whether the remote vhost has become passive in a switchover to the given vhost, which must now finish it. */
     boolean hasHandedOverTo(VhostReplicationState passive) {
         return role == VhostReplicationState.Role.PASSIVE
                 && pair.isSame(passive.pair())
@@ -61,9 +61,9 @@ record VhostSiteInfo(
     }
 
     /**
-     * Whether this site has been rolled back since the passive vhost last saw it, and may therefore reuse ids. Without
-     * the feature flag there are no marks, and only the revision reveals a rollback, unless another follower has raised
-     * it. Marks are only compared within a term, because a later term may belong to a third cluster, which has no mark.
+     * Whether the remote cluster was rolled back since the passive vhost last saw it, and may thus reuse message ids. A
+     * missing rollback marker shows this. Without marker support only a lower revision does, unless another passive
+     * cluster has raised it. Markers are compared within one term only, as a later term may belong to a third cluster.
      */
     boolean isRolledBack(VhostReplicationState passive) {
         VhostReplicationState.Progress lastSeen = passive.progress();
@@ -76,7 +76,7 @@ record VhostSiteInfo(
                         && (metadataIndex < lastSeen.activeIndex() || revision < lastSeen.activeRevision()));
     }
 
-    /** Whether the given vhost has been rolled back since this site copied from it, and may have reused ids. */
+    /** Whether the given vhost was rolled back after the remote cluster copied it, and may have reused message ids. */
     boolean isAheadOf(VhostReplicationState formerActive) {
         return formerActive.role() != VhostReplicationState.Role.PASSIVE
                 && !formerActive.history().includes(lineageOrNone());
@@ -86,7 +86,7 @@ record VhostSiteInfo(
         return new VhostReplicationState.Progress(millis, epochBase, metadataIndex, revision);
     }
 
-    /** The reason why the given vhost must not replicate from this site, or null if it may. */
+    /** Returns why the given vhost must not replicate from the cluster that sent this state, or null if it may. */
     @Nullable
     String incompatibilityReason(VhostReplicationState passive) {
         String hint =

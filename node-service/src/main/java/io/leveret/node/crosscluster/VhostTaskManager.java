@@ -37,7 +37,10 @@ public abstract class VhostTaskManager<T extends VhostTaskManager.Task> implemen
 
     abstract T newTask(VhostName vhost);
 
-    /** The node that runs a vhost's link, or null if none is live. Stable unless it leaves or another joins. */
+    /**
+     * Returns the node that runs a vhost's replication, or null if none is live. The choice is a hash of node and vhost
+     * names, so it is stable unless that node leaves or drains, or another node joins.
+     */
     public static @Nullable NodeName owner(ClusterImage image, VhostName vhost) {
         return image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
@@ -48,7 +51,7 @@ public abstract class VhostTaskManager<T extends VhostTaskManager.Task> implemen
                 .orElse(null);
     }
 
-    /** Called once this node serves clients. */
+    /** Starts managing tasks. Called once this node is ready to serve clients. */
     public synchronized void start() {
         isServing = true;
         services.store().addListener(this);
@@ -67,7 +70,7 @@ public abstract class VhostTaskManager<T extends VhostTaskManager.Task> implemen
         }
     }
 
-    /** Starts and stops tasks to match the image. Called with this object's lock held. */
+    /** Starts and stops tasks to match the given cluster metadata. Called with this object's lock held. */
     void reconcile(ClusterImage image) {
         Set<VhostName> ownedVhosts = (isServing ? eligibleVhosts(image) : Stream.<VhostName>empty())
                 .filter(vhost -> services.store().localNode().equals(owner(image, vhost)))

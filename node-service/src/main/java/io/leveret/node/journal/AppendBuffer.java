@@ -8,12 +8,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers records that have been appended but not yet written. It determines the layout of the log, so it also assigns
- * the positions.
+ * Buffers records that have been appended but not yet written. Also assigns each its position in the log.
  *
  * <p>All event loops share this buffer. Positions must be totally ordered across streams, so each record is copied
  * under a lock, which takes about 100 ns. The writer thread computes the CRC later. The buffer never rejects a record:
- * above its size limit the journal reports congestion, and the stream owners stop their publishers.
+ * above its size limit the journal reports congestion, and the queues block their publishers.
  */
 final class AppendBuffer {
     static final int FILE_HEADER_BYTES = 64;
@@ -41,12 +40,12 @@ final class AppendBuffer {
     AppendBuffer(JournalSettings settings) {
         fileBytes = settings.logFileBytes();
         chunkBytes = Math.min(CHUNK_BYTES, fileBytes / 4);
-        // The pool never shrinks, so size it for only the group being written and the next one.
+        // The pool never shrinks, so size it for only the batch being written and the next one.
         long poolBytes = Math.min(settings.maxBufferBytes(), 2L * settings.maxGroupBytes());
         maxPooledChunks = Math.max(4, (int) (poolBytes / chunkBytes));
     }
 
-    /** Starts a new file. Called before the first append. */
+    /** Sets the append position to the start of log file {@code sequence}. Called before the first append. */
     void start(long sequence, long previousFileEnd) {
         end = Positions.inLog(sequence, FILE_HEADER_BYTES);
         previousEnd = previousFileEnd;
@@ -79,7 +78,7 @@ final class AppendBuffer {
             chunk.usedBytes = offset + size;
             end = chunk.end();
             recordCount++;
-            // Not atomic, but only modified under the lock.
+            // The non-atomic update of this volatile field is safe, because the lock is held.
             pendingBytes = pendingBytes + size;
             return chunk.position + offset;
         } finally {
@@ -121,7 +120,7 @@ final class AppendBuffer {
         return Chunk.pooled(chunkBytes);
     }
 
-    /** Appends a mark without records. Recovery uses it to distinguish durable records from a torn tail. */
+    /** Appends a lone marker of the fsynced position, by which recovery distinguishes corruption from a torn write. */
     void appendMark() {
         lock.lock();
         try {
@@ -153,7 +152,7 @@ final class AppendBuffer {
         }
     }
 
-    /** Called when all taken chunks have been written to their files. */
+    /** Called once the chunks from {@link #takeGroup} have been written to disk. Returns them to the pool. */
     void onGroupWritten() {
         lock.lock();
         try {
@@ -221,7 +220,7 @@ final class AppendBuffer {
         }
     }
 
-    /** Returns the payload and header bytes not yet written, including the group currently being written. */
+    /** Returns the payload and header bytes not yet written, including the batch currently being written. */
     long pendingBytes() {
         return pendingBytes;
     }

@@ -3,10 +3,10 @@ package io.leveret.node.journal;
 import java.nio.ByteBuffer;
 
 /**
- * The manifest entry of a stream's checkpoint. It is stored directly after the records that contain the state.
+ * Manifest entry for a checkpoint (a snapshot of a stream's state), stored right after the records with that state.
  *
  * @param coveredEnd the checkpoint covers the stream's records below this position
- * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream with the same number
+ * @param minStamp segment records with an older stamp belong to an earlier, dropped stream with the same number
  * @param stateOffset the offset of the first state record
  * @param fileBytes the total size of the state records in the file
  * @param stateBytes the size of the state that they contain
@@ -26,7 +26,7 @@ record Checkpoint(long coveredEnd, long minStamp, long stateOffset, long fileByt
         return new Checkpoint(coveredEnd, minStamp, offset - fileBytes, fileBytes, payload.getLong());
     }
 
-    /** Returns this checkpoint without its state, which is corrupt. Recovery then detects the state as missing. */
+    /** Returns a copy that points to no state records, for when they are corrupt. Recovery then reports the loss. */
     Checkpoint withoutState(long offset) {
         return new Checkpoint(coveredEnd, minStamp, offset, 0, Math.max(1, stateBytes));
     }

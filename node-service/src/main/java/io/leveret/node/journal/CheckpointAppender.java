@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * nor recovery needs a whole checkpoint in memory, so its size is unlimited. Owned by the background thread.
  */
 final class CheckpointAppender {
-    /** Sized so that two records fit into a {@link FileWindow}. */
+    /** Maximum checkpoint bytes per record, chosen so that two records fit into a {@link FileWindow} read buffer. */
     static final int CHUNK_BYTES = FileWindow.BYTES / 2 - RecordFraming.aligned(RecordFraming.HEADER_BYTES);
 
     /** Unchecked wrapper that propagates a disk failure through the {@link CheckpointWriter}. */

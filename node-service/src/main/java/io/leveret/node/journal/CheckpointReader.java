@@ -2,7 +2,7 @@ package io.leveret.node.journal;
 
 import java.nio.ByteBuffer;
 
-/** Reads what a {@link CheckpointWriter} wrote, in bounded chunks that may differ from the writer's. */
+/** Reads the bytes that a {@link CheckpointWriter} wrote, in chunks whose boundaries may differ from the writer's. */
 public interface CheckpointReader {
     /** Returns the number of unread bytes. */
     long remaining();

@@ -9,6 +9,6 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface CheckpointWriter {
-    /** Writes the state in chunks, each fully consumed by the sink. Called again after a disk-full error. */
+    /** Passes the state to the sink in chunks, which it consumes fully. May be called again if the disk was full. */
     void write(Consumer<ByteBuffer> sink);
 }

@@ -3,12 +3,12 @@ package io.leveret.node.journal;
 import java.nio.ByteBuffer;
 
 /**
- * An in-memory buffer for a contiguous range of one log file: a mark followed by records. Appends fill it under the
- * append buffer's lock. The writer thread seals and writes it, after which it is reused.
+ * An in-memory buffer for a contiguous range of one log file: a marker with the fsynced position, then records. Appends
+ * fill it under the {@link AppendBuffer} lock. The writer thread checksums and writes it, and it is reused.
  */
 final class Chunk {
     final ByteBuffer bytes;
-    /** The position of the mark. */
+    /** The log position of the chunk's first byte, where its marker record starts. */
     long position;
     /** The end of the previous file if this is the first chunk of a file, else {@link Journal#NO_POSITION}. */
     long previousEnd;

@@ -13,7 +13,7 @@ final class CorruptFiles {
 
     private CorruptFiles() {}
 
-    /** Renames a reclaimed file so that recovery ignores it. */
+    /** Renames a corrupt file whose live records have been copied out, so that recovery ignores it. */
     static void quarantine(FileStorage storage, LogFile file) throws IOException {
         file.renameTo(PREFIX + file.name());
         LOG.warn("keeping the corrupt journal file {} for inspection; the node no longer needs it", file.name());

@@ -7,7 +7,7 @@ import java.util.Locale;
 final class DiskFullErrors {
     private DiskFullErrors() {}
 
-    /** Matches the OS message, as the JDK has no exception type for this. bin/run-node sets an English locale. */
+    /** Matches the OS error text, as the JDK has no exception type for this. bin/run-node forces English messages. */
     static boolean isDiskFull(IOException e) {
         String message = e.getMessage();
         if (message == null) {

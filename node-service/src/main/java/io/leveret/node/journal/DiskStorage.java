@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * File storage on disk, with a limit on open files. It closes the least recently used file that is neither in use nor
- * dirty, and reopens it on demand. A dirty file stays open, because the kernel reports a failed write-back only to open
- * files.
+ * dirty, and reopens it on demand. A dirty file stays open, because the kernel reports write-back errors only on open
+ * descriptors.
  */
 final class DiskStorage implements FileStorage {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStorage.class);
 
-    /** Large writes are sliced, because the JDK copies a heap buffer into direct memory that it then keeps. */
+    /** Maximum size of one read or write, as the JDK copies heap buffers to direct memory that it never frees. */
     private static final int SLICE_BYTES = 1 << 20;
 
     private final Path directory;

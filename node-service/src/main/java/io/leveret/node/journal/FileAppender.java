@@ -16,7 +16,7 @@ final class FileAppender {
     private static final int FORCE_BYTES = 16 << 20;
 
     private final LogFile file;
-    /** The position of offset 0. The CRC seeds of the records are computed from it. */
+    /** The journal position that corresponds to file offset 0. Each record's CRC is seeded with its position. */
     private final long base;
 
     private ByteBuffer buffer = ByteBuffer.allocate(16 << 10);

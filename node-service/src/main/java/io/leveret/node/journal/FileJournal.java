@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 /**
  * A journal that is stored in a dedicated directory.
  *
- * <p>Threads: the <b>writer</b> writes and fsyncs groups ({@link WriteAheadLog}), the <b>reader</b> serves reads
- * ({@link JournalReader}), and the <b>background</b> thread reclaims files ({@link JournalCompaction}). Each runs a
- * loop of steps, and sleeps until it is woken. Tests call the steps directly.
+ * <p>Threads: the <b>writer</b> writes and fsyncs batches of records ({@link WriteAheadLog}), the <b>reader</b> serves
+ * reads ({@link JournalReader}), and the <b>background</b> thread reclaims files ({@link JournalCompaction}). Each runs
+ * a loop of steps, and sleeps until it is woken. Tests call the steps directly.
  *
  * <p>States: new → {@link #recover} → open → closed. A failed fsync is fatal, and so is a failed write, unless the disk
- * is full. In that case the journal reports congestion and retries the same group, none of whose records has been
+ * is full. In that case the journal reports congestion and retries the same batch, none of whose records has been
  * confirmed.
  */
 public final class FileJournal implements Journal {
@@ -46,7 +46,7 @@ public final class FileJournal implements Journal {
     private final WriteAheadLog log;
     private final JournalCompaction compaction;
     private final JournalReader reader;
-    /** Null if no other process can take over the directory. */
+    /** The lease that permits writing to a shared directory. Null if no other process can take the directory over. */
     private final @Nullable WriteLease lease;
 
     private final List<LongConsumer> durableListeners = new CopyOnWriteArrayList<>();
@@ -68,7 +68,7 @@ public final class FileJournal implements Journal {
     private volatile boolean isDiskFull;
     private volatile boolean isCompactionOutOfSpace;
     private volatile boolean isFailed;
-    /** The writer thread writes everything below this position without delay. */
+    /** The log position up to which a commit was requested. The writer thread flushes to it without delay. */
     private long commitTarget;
 
     private boolean hasWaited;
@@ -155,7 +155,7 @@ public final class FileJournal implements Journal {
 
     // ---- writer thread
 
-    /** Writes one group if one is due. Returns how long to wait before the next step, in nanoseconds. */
+    /** Writes and fsyncs one batch of records, if due. Returns the nanoseconds to wait before the next call. */
     long writeStep() {
         if (isFailed) {
             return Worker.UNTIL_WOKEN;
@@ -210,15 +210,15 @@ public final class FileJournal implements Journal {
             listener.accept(durable);
         }
         updateCongestion();
-        // After a file switch, the spare must be replaced and the oldest file may need reclaiming.
+        // After rolling to a new file, the background thread must preallocate another, and may reclaim the oldest.
         wakeUpIf(backgroundThread, Positions.fileNumber(durable) != previousFile);
         return lingerNanos(counters.now() - startNanos);
     }
 
     /**
-     * Returns how long to wait for more records. If a commit arrived during the fsync, publishers are not all waiting
-     * for it, so the next group lingers for as long as the last one took, which saves fsyncs. A single publisher that
-     * waits for each confirm is not delayed.
+     * Returns how long to wait for more records before the next write. If a commit arrived during the last fsync, there
+     * are concurrent publishers, so waiting as long as that write took batches more records per fsync. A single
+     * publisher that waits for each confirm is not delayed.
      */
     private long lingerNanos(long groupNanos) {
         return isCommitRequested && !buffer.hasFullChunk() ? Math.min(groupNanos, MAX_LINGER_NANOS) : 0;
@@ -343,7 +343,7 @@ public final class FileJournal implements Journal {
     }
 
     private void onAppended() {
-        // Set the flag before waking the writer, because only the writer's next step clears it.
+        // Set the congestion flag before waking the writer thread, because only the writer's next step clears it.
         if (!isCongested.get() && buffer.pendingBytes() > settings.maxBufferBytes()) {
             isCongested.set(true);
         }
@@ -445,7 +445,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** Writes all buffered records and a final mark, which shows the next recovery that they were durable. */
+    /** Writes all buffered records, then a final marker that shows the next recovery that they were fsynced. */
     private void flushRemaining() {
         try {
             boolean hasMore = true;

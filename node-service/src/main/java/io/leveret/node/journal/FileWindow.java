@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A sliding read buffer over a journal file, which parses and validates records. Not thread-safe.
  *
- * <p>Callers identify a file together with its base, the position of offset 0, because a record's CRC depends on base
- * and offset.
+ * <p>Callers pass a file together with its base (the journal position of file offset 0), because each record's CRC is
+ * seeded with its position.
  */
 final class FileWindow {
     static final int BYTES = 256 << 10;
@@ -31,14 +31,14 @@ final class FileWindow {
 
     private boolean hasHeaderChecks = true;
 
-    /** Creates a window for version 1 files, whose records have no separate header checksum. */
+    /** Creates a reader for journal format version 1, whose records have no separate header checksum. */
     static FileWindow withoutHeaderChecks() {
         FileWindow window = new FileWindow();
         window.hasHeaderChecks = false;
         return window;
     }
 
-    /** Reads a record, with a full window of read-ahead. Intended for sequential reads. */
+    /** Reads a record, and reads ahead to fill the whole buffer. Intended for sequential reads. */
     @Nullable
     ByteBuffer readRecord(LogFile source, long position) throws IOException {
         return readRecord(source, position, BYTES);
@@ -130,7 +130,7 @@ final class FileWindow {
         return -1;
     }
 
-    /** The offset of the first mark between two offsets, or -1. */
+    /** Returns the offset of the first marker record (which stores the fsynced position) in a range, or -1. */
     long findMark(LogFile source, long base, long offset, long end) throws IOException {
         return find(source, base, offset, end, RecordFraming.MARK, RecordFraming.MARK_LENGTH);
     }
@@ -159,7 +159,7 @@ final class FileWindow {
         return isIntact;
     }
 
-    /** Returns the durable position stored in the last mark found. */
+    /** Returns the fsynced log position stored in the marker record that {@link #findMark} last found. */
     long markDurablePosition() {
         return buffer.getLong(recordStart + RecordFraming.HEADER_BYTES);
     }
@@ -170,7 +170,7 @@ final class FileWindow {
         buffer = defaultBuffer;
     }
 
-    /** Frees an oversized buffer before the window goes idle, because the memory budget does not allow keeping it. */
+    /** Frees a buffer that was enlarged for a big record. Call before going idle, to stay within the heap budget. */
     void releaseLargeBuffer() {
         if (buffer.capacity() > BYTES) {
             reset();
@@ -186,7 +186,7 @@ final class FileWindow {
         return file == source;
     }
 
-    /** Logs a hint before a large allocation, because the JVM exits on an OutOfMemoryError. */
+    /** Logs advice on the heap size before a large allocation, because an OutOfMemoryError exits the JVM. */
     private void warnIfLarge(int bytes) {
         if (bytes > warnThresholdBytes) {
             warnThresholdBytes = 2L * bytes;

@@ -2,7 +2,7 @@ package io.leveret.node.journal;
 
 import io.leveret.node.runtime.NodeClock;
 
-/** Counts the log's group writes and fsyncs. Updated only by the writer thread; may be read from any thread. */
+/** Counts the write-ahead log's batch writes and fsyncs. Updated by the writer thread; readable from any thread. */
 final class GroupCounters {
 
     private final NodeClock clock;

@@ -27,7 +27,7 @@ public interface Journal extends AutoCloseable {
     /** The highest record type available to stream owners. The lowest is 1. */
     int MAX_TYPE = 127;
 
-    /** Maximum number of payload bytes that can be duplicated in the index. */
+    /** Maximum number of a record's leading payload bytes that can also be stored in a segment's index file. */
     int MAX_META_BYTES = 255;
 
     int MAX_PAYLOAD_BYTES = 512 << 20;
@@ -39,11 +39,14 @@ public interface Journal extends AutoCloseable {
      */
     RecoveryReport recover(RecoveryVisitor visitor);
 
-    /** Sets the reclaim handler once, before the first append. A setter, as the handler depends on the journal. */
+    /**
+     * Sets the handler that identifies live records during compaction. Call once, before the first append. This is a
+     * setter because the handler itself depends on the journal.
+     */
     void setReclaimHandler(ReclaimHandler handler);
 
     /**
-     * Copies a record into the current group and returns its position. The record becomes durable soon after
+     * Copies a record into the write buffer and returns its position. The record becomes durable soon after
      * {@link #commit}, or within {@link JournalSettings#maxSyncDelayNanos()} without it. An append never fails for lack
      * of space; the caller checks {@link #isCongested}.
      *
@@ -83,7 +86,7 @@ public interface Journal extends AutoCloseable {
     void read(long stream, long[] positions, ReadCallback callback);
 
     /**
-     * Replays one stream to the visitor as {@link #recover} does, for an owner that has lost its state. Until the stage
+     * Replays one stream to the visitor as {@link #recover} does, to rebuild its owner's lost state. Until the stage
      * completes, the owner must not append to the stream or respond to {@link ReclaimHandler#onReclaimRequest}, and
      * must acknowledge {@link ReclaimHandler#onRecordsMoved} immediately, since the replay provides the new positions.
      *
@@ -103,7 +106,7 @@ public interface Journal extends AutoCloseable {
      */
     void drop(long stream);
 
-    /** Whether the position is in a segment, not in the log. */
+    /** Whether the position is in a segment (a file of compacted records) rather than in the write-ahead log. */
     static boolean isInSegment(long position) {
         return Positions.isInSegment(position);
     }

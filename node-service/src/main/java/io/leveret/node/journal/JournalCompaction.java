@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background thread's work, run in small steps: reclaims log files above the limit, rewrites sparse segments, and
- * keeps a preallocated log file ready. Copying is throttled unless the log is far above its limit.
+ * Compacts the journal on its background thread, in small steps: reclaims excess log files, rewrites sparse segments,
+ * and keeps a preallocated log file ready. Copying is throttled unless the log is far above its limit.
  */
 final class JournalCompaction implements ReclaimJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCompaction.class);
     private static final int MAX_SPARES = 2;
     private static final int FILL_STEP_BYTES = 1 << 20;
     private static final byte[] ZEROS = new byte[64 << 10];
-    /** The log may grow to this multiple of its limit before publishers are blocked. */
+    /** The write-ahead log may grow to this multiple of its file limit before publishers are blocked. */
     private static final int OVERFULL_FACTOR = 4;
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,7 +51,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     private final Manifest manifest;
     private final FileWindow window = new FileWindow();
     private final Map<Long, Long> drops = new HashMap<>();
-    /** Pending stream replays. Bound: one per stream owner. */
+    /** Pending {@link Journal#replayStream} requests. Holds at most one per stream. */
     private final ConcurrentLinkedQueue<StreamReplayTask> pendingReplays = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable ReclaimHandler reclaimHandler;
@@ -61,11 +61,11 @@ final class JournalCompaction implements ReclaimJob.Context {
     private boolean preferSegment;
     private volatile boolean isFenced;
     private long lastCorruptSequence;
-    /** Log files below this sequence number are never reused. */
+    /** Log files below this sequence number are deleted, not reused, as a previous owner may still write to them. */
     private long minReusableSequence;
 
     private @Nullable LogFile spare;
-    /** Sequence number of the newest log file when the last spare was created. The spare is named after it. */
+    /** Sequence number of the newest log file when the last spare file was preallocated. Used in the spare's name. */
     private long spareSequence = -1;
 
     private long spareFilledBytes;
@@ -94,7 +94,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     RecoveryReport recover(RecoveryVisitor visitor) throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
         try {
-            // Recovery deletes superseded files. After a kill, the names of their replacements may not be durable yet.
+            // Recovery deletes superseded files, so first make sure their replacements' directory entries are durable.
             storage.syncDirectory();
         } catch (FsyncFailedException e) {
             throw new IOException(e);
@@ -132,7 +132,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         reclaimHandler = handler;
     }
 
-    /** Runs one step, which is retried if it throws. Returns the nanoseconds to wait, unless woken up earlier. */
+    /** Runs one compaction step, which may be retried if it throws. Returns the nanoseconds until the next is due. */
     long step() throws IOException, FsyncFailedException {
         window.releaseLargeBuffer();
         applyDrops();
@@ -302,11 +302,11 @@ final class JournalCompaction implements ReclaimJob.Context {
         return 0;
     }
 
-    /** Zero-fills a spare file in small steps, so that the writer thread never has to extend a file. */
+    /** Preallocates the next log file with zeros, in small steps, so that the writer never has to extend a file. */
     private long prepareSpare() throws IOException, FsyncFailedException {
         LogFile file = spare;
         long newest = log.files().lastKey();
-        // The writer thread may be about to rename the spare with this name, so it must not be opened again.
+        // Never create two spare files with the same name: the writer thread may be about to rename the first.
         if (!log.spares().isEmpty() || (file == null && newest == spareSequence)) {
             return POLL_INTERVAL_NANOS;
         }
@@ -328,9 +328,9 @@ final class JournalCompaction implements ReclaimJob.Context {
     }
 
     /**
-     * Writes zeros and fsyncs them. Each step is fsynced separately, because one fsync of the whole file would delay
-     * confirms. The writes are small, because Linux keeps the pages of a write together and scans all of them on each
-     * later fsync.
+     * Writes and fsyncs one slice of zeros, because a single fsync of the whole file would delay publisher confirms.
+     * Each write is small, because Linux caches a large write as one unit, and scans all its pages on every later
+     * fsync.
      */
     private void fill(LogFile file, int bytes) throws IOException, FsyncFailedException {
         for (int offset = 0; offset < bytes; offset += ZEROS.length) {
@@ -373,12 +373,12 @@ final class JournalCompaction implements ReclaimJob.Context {
         return reclaimedFiles;
     }
 
-    /** Whether the log is so far above its limit that publishers must be blocked. */
+    /** Whether the write-ahead log is so far above its size limit that publishers must be blocked. */
     boolean isOverfull() {
         return isOverfull;
     }
 
-    // ---- context of the reclaim job
+    // ---- ReclaimJob.Context implementation
 
     @Override
     public long endOfLog() {

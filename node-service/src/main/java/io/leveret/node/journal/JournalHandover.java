@@ -22,8 +22,8 @@ public final class JournalHandover {
     private JournalHandover() {}
 
     /**
-     * Populates an empty directory. The contents are durable on return, and the names after an fsync of the directory.
-     * On failure, as when the previous owner has removed a file meanwhile, the caller should start over.
+     * Links or copies a journal's files into an empty directory. File contents are durable on return, but the caller
+     * must fsync the directory. On failure, as when the previous owner deletes a file meanwhile, start over.
      */
     public static void link(Path from, Path to) throws IOException {
         for (Path path : files(from)) {

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves reads on the reader thread, in request order. A reclaimed file is reused only after a fence, which runs after
- * all earlier reads. The number of requests is bounded by the owners' read windows.
+ * Serves journal reads on the reader thread, in request order. A reclaimed file is reused only after all earlier reads
+ * finish (see {@link #fence}). The request queue stays small because each caller limits its reads in flight.
  */
 final class JournalReader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);

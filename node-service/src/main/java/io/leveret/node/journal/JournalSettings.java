@@ -27,7 +27,7 @@ public record JournalSettings(
         boolean isInherited) {
     private static final int MIB = 1 << 20;
     private static final int MAX_LOG_FILES = 8;
-    /** The log may use up to an eighth of the disk. */
+    /** The write-ahead log may use up to an eighth of the disk. */
     private static final int DISK_DIVISOR = 8;
 
     public JournalSettings {

@@ -1,6 +1,6 @@
 package io.leveret.node.journal;
 
-/** The journal's counters since startup, and its current sizes. {@code copiedBytes} counts all copies to segments. */
+/** The journal's counters since startup, and its current sizes. {@code copiedBytes} is data moved by compaction. */
 public record JournalStatistics(
         long appendedRecords,
         long groups,

@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
  * Replays the write-ahead log, oldest record first.
  *
  * <p>Each file header records where the previous file ends. Recovery follows this chain from the newest file to the
- * oldest, and ignores files outside it, which an earlier recovery truncated away. The last mark, or a newer header,
- * gives the durable position. An unreadable record below that position is corruption, and recovery resumes at the next
- * intact record. The lost record's header identifies its stream; if that is unreadable too, the file's footer shows
- * which streams are missing records. An unreadable record above the durable position is a torn tail, and the log ends
- * there.
+ * oldest, and ignores files outside it, which an earlier recovery truncated away. The last marker record, or a newer
+ * file header, gives the fsynced position. An unreadable record below that position is corruption, and recovery resumes
+ * at the next intact record. The lost record's header identifies its stream; if that is unreadable too, the file's
+ * footer shows which streams are missing records. An unreadable record above the fsynced position is an incomplete
+ * write, and the log ends there.
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -29,7 +29,7 @@ final class LogRecovery {
     private static final class ScannedFile {
         final long sequence;
         final LogFile file;
-        /** The position of offset 0. */
+        /** The journal position that corresponds to offset 0 of this file. */
         final long base;
 
         final int maxSize;
@@ -90,7 +90,7 @@ final class LogRecovery {
         end = Positions.inLog(reclaimedThrough, LogFileHeader.BYTES);
     }
 
-    /** Whether files are missing after the last reclaimed one, as when the manifest has lost its last batch. */
+    /** Whether the oldest expected log files are missing, as happens when the manifest has lost its last update. */
     boolean isBeginningMissing() {
         return isBeginningMissing;
     }
@@ -111,7 +111,7 @@ final class LogRecovery {
         return isLog ? Long.parseLong(name.substring(dash + 1), 16) : 0;
     }
 
-    /** The files that form the log, oldest first. */
+    /** Returns the files that form the log, oldest first, by following each header's link to the previous file. */
     private List<ScannedFile> buildChain(Map<Long, ScannedFile> newestFirst, long reclaimedThrough) throws IOException {
         List<ScannedFile> files = new ArrayList<>();
         long chainEnd = Long.MAX_VALUE;
@@ -237,7 +237,7 @@ final class LogRecovery {
      */
     private int skipCorruptRecord(ScannedFile scanned, int offset, StreamTable table) throws IOException {
         boolean holdsDurableEnd = Positions.fileNumber(durable) == scanned.sequence;
-        // Past the durable position, an unreadable record is a torn tail, and everything after it is ignored.
+        // Search only up to the fsynced position. Beyond it, a bad record is a torn write that ends the log.
         int limit = holdsDurableEnd
                 ? Math.min(scanned.maxSize, Positions.offset(durable))
                 : Math.min(scanned.end, scanned.maxSize);
@@ -282,7 +282,7 @@ final class LogRecovery {
         }
     }
 
-    /** Marks as corrupt each stream that has fewer records than the footer lists. */
+    /** Reports corruption for each stream that has fewer readable records than the log file's footer lists. */
     private void markAffectedStreams(ScannedFile scanned, StreamTable table) throws IOException {
         String reason = "records in " + scanned.file.name() + " are unreadable";
         Map<Long, Integer> expected = scanned.isEndKnown
@@ -299,7 +299,7 @@ final class LogRecovery {
         });
     }
 
-    /** The files with records, oldest first. */
+    /** Returns the log files that were replayed, oldest first. */
     List<WalFile> recoveredFiles() {
         return recoveredFiles;
     }

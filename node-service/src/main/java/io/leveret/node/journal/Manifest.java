@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  * Records the journal's durable state apart from the log: the last checkpoint of each stream, the length of each
  * segment, and which log files have been reclaimed. The manifest is itself a log, written in batches that end with a
  * commit, so reclaiming a file takes the same number of fsyncs for any number of streams. When most of it is obsolete,
- * it is rewritten under the next number: temporary file, fsync, rename, fsync of the directory. Owned by the background
- * thread.
+ * it is rewritten under the next number: temporary file, fsync, rename, fsync of the directory. Owned by the journal's
+ * background thread.
  *
- * <p>Bound: one small entry per stream and segment. The checkpoint contents stay in the file.
+ * <p>Holds one small entry in memory per stream and segment. The checkpoint contents stay in the file.
  */
 final class Manifest {
     private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
@@ -39,7 +39,7 @@ final class Manifest {
     private final FileWindow window;
     private final CheckpointAppender checkpointAppender = new CheckpointAppender();
     private final Map<Long, Checkpoint> checkpoints = new HashMap<>();
-    /** The position at which each stream was dropped, kept until the log file with that position is reclaimed. */
+    /** The log position at which each stream was deleted. Kept until the log file that contains it is reclaimed. */
     private final Map<Long, Long> drops = new HashMap<>();
 
     private final TreeMap<Long, Extent> segments = new TreeMap<>();
@@ -52,12 +52,12 @@ final class Manifest {
     private boolean isCommitAdded;
     /** Whether part of the manifest was unreadable. It is rewritten once all streams have a new checkpoint. */
     private boolean isCorrupt;
-    /** During recovery, the offset of the first unreadable range that may hold more than checkpoint state, or 0. */
+    /** During recovery, the offset of the first unreadable range that is not just checkpoint data. 0 if none. */
     private long firstUnreadableOffset;
     /** The streams whose last checkpoint is lost. */
     private final Set<Long> lostCheckpoints = new TreeSet<>();
 
-    /** @param window must belong to the thread that uses the manifest */
+    /** @param window the read buffer, which must belong to the thread that uses the manifest */
     Manifest(FileStorage storage, FileWindow window) {
         this.storage = storage;
         this.window = window;
@@ -81,7 +81,7 @@ final class Manifest {
         return isCorrupt;
     }
 
-    /** Adds streams whose last checkpoint is lost, so that a new one is requested. */
+    /** Records that the last checkpoints of these streams are lost, so that their owners are asked for new ones. */
     void addLostCheckpoints(Collection<Long> streams) {
         lostCheckpoints.addAll(streams);
     }
@@ -90,7 +90,7 @@ final class Manifest {
         return lostCheckpoints;
     }
 
-    /** Called when every stream that still has an owner has a new checkpoint. */
+    /** Called once the lost checkpoints of all streams that are still in use have been replaced. */
     void onCheckpointsRenewed() {
         lostCheckpoints.clear();
     }
@@ -111,8 +111,8 @@ final class Manifest {
     }
 
     /**
-     * Adds the drop of a stream to the batch. The manifest keeps it until the log is reclaimed up to that position;
-     * otherwise recovery could mistake the stream's older records for a live stream.
+     * Records a stream's deletion in the current batch. The manifest keeps the entry until the log is reclaimed up to
+     * that position; otherwise recovery could mistake the stream's older records for a live stream.
      */
     void addDrop(long stream, long position) throws IOException, FsyncFailedException {
         put(appender(), stream, position);
@@ -199,7 +199,7 @@ final class Manifest {
         target.add(0, RecordFraming.COMMIT, 0, payload.flip());
     }
 
-    /** Returns the appender, flushed if due. Creates the first manifest file if there is none. */
+    /** Returns the manifest's appender, after flushing it if a flush is due. Creates the first file if necessary. */
     private FileAppender appender() throws IOException, FsyncFailedException {
         FileAppender target = appender;
         if (target == null) {
@@ -224,7 +224,7 @@ final class Manifest {
     }
 
     private void rewrite(LogFile old) throws IOException, FsyncFailedException {
-        // Advance the number only when the file is complete, so that a retry, as after a full disk, reuses the file.
+        // Increment the file number only on success, so that a retry (e.g. after a full disk) reuses the same file.
         long next = number + 1;
         FileAppender target = createTemporary(next);
         Map<Long, Checkpoint> rewritten = new HashMap<>();
@@ -252,7 +252,7 @@ final class Manifest {
         target.force();
         target.file().renameTo(name(next));
         number = next;
-        // A failure here stops the node. It must not continue in the old file, which a restart would not read.
+        // A failure here stops the node: writing must not continue in the old manifest, which a restart ignores.
         storage.syncDirectory();
         appender = target;
         rewritten.forEach(this::replace);
@@ -362,7 +362,7 @@ final class Manifest {
 
     private void replay(LogFile file, long stream, Checkpoint entry, RecoveryStreams streams) throws IOException {
         ManifestCheckpointReader state = storedState(file, stream, entry);
-        // Verify the whole state first, because an owner cannot undo a partly applied one.
+        // Verify the whole checkpoint first, because the stream's owner cannot roll back a partially applied one.
         if (state.verify()) {
             streams.onCheckpoint(stream, entry.coveredEnd(), entry.minStamp(), state);
         } else {
@@ -378,7 +378,7 @@ final class Manifest {
         long end = offset;
         while (offset < size) {
             if (window.verifyHeader(file, base, offset, size) && window.type() == RecordFraming.STATE) {
-                // Skip state records: an obsolete checkpoint need not be readable.
+                // Skip checkpoint contents. They are verified on replay, so corruption in obsolete ones is harmless.
                 offset += window.size();
                 continue;
             }
@@ -405,7 +405,7 @@ final class Manifest {
         return end;
     }
 
-    /** Applies the record that the window has read. Returns whether it completes a batch. */
+    /** Applies the manifest record that was just read. Returns true if it is the commit record of a batch. */
     private boolean apply(ByteBuffer payload, long offset) throws UnknownFormatException {
         int type = window.type();
         long stream = window.stream();

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A crash before the manifest commit discards the copies and changes nothing. After the commit, the copies replace
- * the originals. Bound: requests to {@link #MAX_OUTSTANDING_REQUESTS} owners at a time, and the positions of one file's
- * records.
+ * the originals. At most {@link #MAX_OUTSTANDING_REQUESTS} requests to owners are in flight, and only the positions of
+ * one file's records are held in memory.
  */
 final class ReclaimJob {
     enum Phase {
@@ -38,7 +38,7 @@ final class ReclaimJob {
 
     private static final int MAX_OUTSTANDING_REQUESTS = 32;
     private static final int SLICE_BYTES = 1 << 20;
-    /** Maximum number of moved records per notification. This many take the owner's event loop about 0.4 ms. */
+    /** Maximum number of moved records per notification. Applying this many takes an event loop about 0.4 ms. */
     private static final int MAX_MOVES_PER_BATCH = 1 << 13;
 
     private record OwnerResponse(
@@ -77,7 +77,7 @@ final class ReclaimJob {
     private final ConcurrentLinkedQueue<OwnerResponse> responses = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Long> ackedStreams = new ConcurrentLinkedQueue<>();
     private final Set<Long> outstanding = new HashSet<>();
-    /** The log position that each checkpoint written by this job extends to, by stream. */
+    /** For each stream, the log position up to which the checkpoint written by this job covers its records. */
     private final Map<Long, Long> checkpointEnds = new HashMap<>();
 
     private final Set<Long> droppedDuringJob = new HashSet<>();
@@ -196,9 +196,9 @@ final class ReclaimJob {
         outstanding.remove(stream);
     }
 
-    // ---- ASKING
+    // ---- phase ASKING: copy the live records
 
-    /** Queries owners and copies some records. Returns the bytes copied, or -1 if the job must wait for owners. */
+    /** Queries stream owners and copies a batch of live records. Returns the bytes copied, or -1 while waiting. */
     long queryAndCopy() throws IOException, FsyncFailedException {
         while (nextStreamIndex < streams.length && outstanding.size() < MAX_OUTSTANDING_REQUESTS) {
             long stream = streams[nextStreamIndex++];
@@ -221,7 +221,7 @@ final class ReclaimJob {
         return copy(response);
     }
 
-    /** Whether this job only renews checkpoints. Streams without an owner are dropped when they are queried. */
+    /** Whether this job only replaces lost checkpoints. Streams that turn out to have no owner are dropped. */
     private boolean isRenewal() {
         return walFile == null && segment == null;
     }
@@ -281,7 +281,7 @@ final class ReclaimJob {
         Checkpoint previous = manifest.checkpoint(response.stream);
         long droppedAt = context.drops().getOrDefault(response.stream, 0L);
         boolean isFirst = previous == null || previous.coveredEnd() <= droppedAt;
-        // A stream whose checkpoint was lost may have copies older than this job's stamp.
+        // If the stream's checkpoint was lost, records copied by earlier jobs may still be live, so set no minimum.
         long initialStamp = manifest.lostCheckpoints().contains(response.stream) ? Journal.NO_POSITION : stamp;
         long minStamp = previous == null || isFirst ? initialStamp : previous.minStamp();
         CheckpointWriter checkpoint = response.checkpoint;
@@ -302,7 +302,7 @@ final class ReclaimJob {
         newPositions = new long[0];
     }
 
-    // ---- SYNCING
+    // ---- phase SYNCING: make the copies durable
 
     /** Whether the log is durable up to all the checkpoints and drops that the manifest will refer to. */
     boolean isLogDurable() {
@@ -335,14 +335,14 @@ final class ReclaimJob {
         phase = Phase.MOVING;
     }
 
-    // ---- MOVING
+    // ---- phase MOVING: switch to the new positions
 
-    /** Sends the new positions to the owners. Returns true once all owners have switched to them. */
+    /** Sends the copied records' new positions to the stream owners. Returns true once all have acknowledged. */
     boolean notifyOwners() {
         for (Long stream = ackedStreams.poll(); stream != null; stream = ackedStreams.poll()) {
             outstanding.remove(stream);
         }
-        // Send a stream its next batch only after it has acknowledged the previous one.
+        // Send a stream's owner the next batch of positions only after it has acknowledged the previous batch.
         while (nextMoveIndex < moves.size()
                 && outstanding.size() < MAX_OUTSTANDING_REQUESTS
                 && !outstanding.contains(moves.get(nextMoveIndex).stream)) {
@@ -400,7 +400,7 @@ final class ReclaimJob {
 
         @Override
         public void dropStream() {
-            // Append the drop now, not on the background thread, as the owner's next record belongs to a new stream.
+            // Append the drop record synchronously, as any later record with this stream id starts a new stream.
             context.drop(stream);
             submitResponse(new OwnerResponse(stream, () -> new long[0], null, context.endOfLog()));
         }

@@ -18,13 +18,14 @@ public interface ReclaimRequest {
 
     /**
      * Responds with the stream's current state. The checkpoint must cover everything that the owner has appended so
-     * far. A message is live as long as its record may still be read, including when its settlement may be rolled back.
+     * far. A message is live as long as its record may still be read, even if it is settled but the settlement may
+     * still be rolled back.
      *
      * @param livePositions supplies the positions of the live records in the range, in any order. Like
      *     {@code checkpoint}, it is called once, on the journal's background thread. The journal takes ownership of the
      *     array
      * @param checkpoint writes the stream's state without message bodies. The state must be enough to determine whether
-     *     each record with index bytes is live
+     *     each indexed record is live
      */
     void respond(Supplier<long[]> livePositions, CheckpointWriter checkpoint);
 

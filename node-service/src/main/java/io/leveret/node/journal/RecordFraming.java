@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * 20 payload, then zeros up to a multiple of 8
  * </pre>
  *
- * <p>The seed is computed from the file number and the offset. Log files are reused, so intact records from an earlier
- * use may follow the last record. Their CRC does not match, because no file number is used twice.
+ * <p>The CRC seed is computed from the file number and the offset. Log files are reused, so intact records from an
+ * earlier use may follow the last record. Their CRC does not match, because no file number is used twice.
  *
  * <p>The header has its own checksum. This lets recovery identify the stream when only the payload is corrupt, and find
  * the next record after a corrupt range without computing a full CRC at every candidate offset.
@@ -36,7 +36,7 @@ final class RecordFraming {
     static final int INDEX = 246;
     static final int STATE = 247;
 
-    /** A mark is the first record of each chunk. It holds the durable position at the time of writing. */
+    /** Length of the MARK record that starts each write. It stores the position up to which the log was fsynced. */
     static final int MARK_LENGTH = HEADER_BYTES + Long.BYTES;
 
     static final int MARK_BYTES = aligned(MARK_LENGTH);
@@ -54,7 +54,7 @@ final class RecordFraming {
         return length + 7 & ~7;
     }
 
-    /** Returns the CRC seed. In a very long manifest, the offset overflows into the file number. */
+    /** Derives the CRC seed from a position. In a huge manifest, the offset may overflow into the file number. */
     static int seed(long position) {
         return (int) (position >>> Positions.OFFSET_BITS) * SEED_MULTIPLIER + Positions.offset(position);
     }

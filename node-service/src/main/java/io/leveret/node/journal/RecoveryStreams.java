@@ -21,7 +21,7 @@ final class RecoveryStreams {
         /** Records below this position belong to an earlier, dropped stream with the same number. */
         long startPosition = Journal.NO_POSITION;
 
-        /** Copies with an older stamp also belong to an earlier stream with the same number. */
+        /** Segment records that were copied before this log position belong to an earlier stream with the same id. */
         long minStamp = Journal.NO_POSITION;
 
         long droppedAt = Journal.NO_POSITION;
@@ -72,7 +72,7 @@ final class RecoveryStreams {
         state.startPosition = position;
     }
 
-    /** Passes a stream's checkpoint to the visitor. See {@link State} for the meaning of the bounds. */
+    /** Passes a stream's checkpoint to the visitor. The two positions are documented in {@link State}. */
     void onCheckpoint(long stream, long checkpointEnd, long minStamp, CheckpointReader content) {
         State state = state(stream);
         state.checkpointEnd = checkpointEnd;
@@ -89,10 +89,10 @@ final class RecoveryStreams {
         }
     }
 
-    /** Handles a segment index entry, and returns whether it is live. The stamp is the log end at copy time. */
+    /** Replays a segment index entry and returns whether it is live. {@code stamp} is the log end at copy time. */
     boolean onSegmentEntry(long stream, long stamp, long position, int type, ByteBuffer meta, int payloadBytes) {
         State state = isManifestCorrupt ? state(stream) : states.get(stream);
-        // A stream that never had a checkpoint was dropped, so it has no live records here.
+        // A stream without a checkpoint has been deleted, so its records in the segments are not live.
         if (state == null
                 || (state.checkpointEnd == Journal.NO_POSITION && !state.isCheckpointLost)
                 || stamp < state.minStamp) {
@@ -132,8 +132,8 @@ final class RecoveryStreams {
     }
 
     /**
-     * Reports unreadable records of the stream below this position. If the checkpoint covers them all, only message
-     * bodies can be lost, and the visitor detects those because it receives no record for them.
+     * Reports that records of the stream below this position are unreadable. Ignored if the checkpoint covers them:
+     * then only message bodies can be lost, which the visitor detects because it receives no record for those messages.
      */
     void reportCorruption(long stream, long endPosition, String reason) {
         State state = state(stream);

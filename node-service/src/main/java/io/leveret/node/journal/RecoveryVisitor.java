@@ -14,8 +14,8 @@ public interface RecoveryVisitor {
     void onCheckpoint(long stream, CheckpointReader state);
 
     /**
-     * Called for a record that precedes the stream's checkpoint. If its message is live in the checkpoint, this gives
-     * the message's position, which a later call may replace. Returns whether the message is live.
+     * Called for a record that precedes the stream's checkpoint, to supply the position of its message. A later call
+     * for the same message overrides the position. Returns whether the message is live in the checkpoint.
      *
      * @param meta the payload bytes that are repeated in the index
      * @param payloadBytes the size of the whole payload, including {@code meta}
@@ -29,8 +29,8 @@ public interface RecoveryVisitor {
     void onDropped(long stream);
 
     /**
-     * Called before {@link #onCheckpoint} if the stream's last checkpoint is unreadable, so that an older one or none
-     * is used. A message passed to {@link #onStoredRecord} may then be live even if the checkpoint lacks it.
+     * Called before {@link #onCheckpoint} if the stream's last checkpoint is unreadable. Recovery then uses an older
+     * checkpoint or none, so a message passed to {@link #onStoredRecord} may be live although that checkpoint lacks it.
      */
     void onCheckpointLost(long stream);
 

@@ -6,16 +6,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * A file of live records copied from the log, grouped into per-stream runs, with an index in a second file. Written by
- * the background thread. Stream owners decrement its live record counters.
+ * A file of live records copied from the write-ahead log, grouped by stream, with an index in a second file. Written by
+ * the journal's background thread. Other threads only decrement its counts of live records.
  */
 final class Segment {
     static final String DATA_PREFIX = "segment-";
 
-    /** Consecutive records of one stream. The count includes only live ones. */
+    /** A sequence of consecutive records of one stream. {@code count} includes only the live records. */
     record Run(long stream, int start, int count) {}
 
-    /** The runs that one reclaim job added, sorted by offset. */
+    /** The runs (consecutive records of one stream) that one reclaim job added, sorted by offset. */
     private static final class Batch {
         final int[] starts;
         final long[] streams;
@@ -60,7 +60,7 @@ final class Segment {
         return new Manifest.Extent(number, Math.toIntExact(data.end()), Math.toIntExact(index.end()));
     }
 
-    /** Adds a batch of runs that hold {@code recordCount} records in total, live or not. */
+    /** Registers newly copied runs of records. {@code recordCount} is their total number of records, live or not. */
     void add(Run[] runs, int recordCount) {
         if (runs.length > 0) {
             Batch[] extended = Arrays.copyOf(batches, batches.length + 1);
@@ -100,7 +100,7 @@ final class Segment {
         }
     }
 
-    /** The streams that have runs in this segment, in ascending order. */
+    /** The ids of the streams that have records in this segment, in ascending order. */
     long[] streams() {
         return Arrays.stream(batches)
                 .flatMapToLong(batch -> Arrays.stream(batch.streams))

@@ -45,7 +45,7 @@ final class SegmentRecovery {
         return recordCount;
     }
 
-    /** Visits the index entries of a run, and returns the run's end offset in the segment. */
+    /** Replays the index entries of one stream's consecutive records. Returns their end offset in the segment. */
     private int visitRun(long stream, ByteBuffer payload) {
         long stamp = payload.getLong();
         int metaBytes = payload.getInt();
@@ -74,7 +74,7 @@ final class SegmentRecovery {
         return streams.onSegmentEntry(stream, stamp, position, type, meta, payloadBytes) ? 1 : 0;
     }
 
-    /** Scans the data file instead of the index. Each record takes its stamp from the preceding mark. */
+    /** Scans the data file instead of the index. MARK records supply the log position at the time of copying. */
     private void scan(int from, int end) throws IOException {
         LogFile data = segment.data.file();
         long base = Positions.inSegment(segment.number, 0);
@@ -83,7 +83,7 @@ final class SegmentRecovery {
         while (offset < end) {
             ByteBuffer payload = window.readRecord(data, Positions.inSegment(segment.number, offset));
             if (payload == null) {
-                // Skip the corrupt range. The owners detect which of their messages have no record.
+                // Skip the corrupt range. Each queue replica detects by itself which of its messages are missing.
                 int next = (int) window.findNextRecord(data, base, offset + Long.BYTES, end);
                 LOG.error(
                         "journal file {} is corrupt from offset {} to {}", data.name(), offset, next < 0 ? end : next);

@@ -24,7 +24,7 @@ final class SegmentStore {
     private final int segmentBytes;
     private final boolean isInherited;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
-    /** Segments with copies that the manifest does not contain yet. */
+    /** Segments with newly copied records that have not been committed to the manifest yet. */
     private final List<Segment> uncommitted = new ArrayList<>();
 
     private final List<Segment.Run> runs = new ArrayList<>();
@@ -35,7 +35,7 @@ final class SegmentStore {
     private int runStart;
     private long stamp;
     private @Nullable Segment current;
-    /** Numbers are never reused while the node runs, so that a stale position cannot point to another record. */
+    /** The next segment number. Never reused while the node runs, so a stale position cannot hit another record. */
     private long nextNumber = 1;
 
     SegmentStore(FileStorage storage, JournalSettings settings) {
@@ -46,7 +46,7 @@ final class SegmentStore {
 
     // ---- copying
 
-    /** Sets the stamp for subsequent copies to the current end of the log. */
+    /** Sets the log position that is stored with subsequently copied records to show when they were copied. */
     void startCopying(long endOfLog) {
         stamp = endOfLog;
     }
@@ -140,7 +140,7 @@ final class SegmentStore {
         runs.clear();
     }
 
-    /** Makes all copies durable. Returns the segments with new copies. */
+    /** Fsyncs all copied records. Returns the segments that have been written since the last commit. */
     List<Segment> force() throws IOException, FsyncFailedException {
         Segment last = current;
         if (last != null) {
@@ -154,7 +154,7 @@ final class SegmentStore {
         return List.copyOf(uncommitted);
     }
 
-    /** Called after the manifest has committed the copies. Starts a new batch. */
+    /** Called after the copied records have been committed to the manifest. Starts a new batch. */
     void onCommitted() {
         uncommitted.clear();
     }
@@ -229,7 +229,7 @@ final class SegmentStore {
             SegmentRecovery recovery = new SegmentRecovery(segment, streams, window);
             segment.add(recovery.run(extent), recovery.recordCount());
             segments.put(extent.number(), segment);
-            // The last segment stays open for further copies.
+            // The last segment stays open, so that more records can be appended to it.
             if (current != null) {
                 current.close();
             }
@@ -260,8 +260,8 @@ final class SegmentStore {
     }
 
     /**
-     * Lists every segment on disk at its full length, because a corrupt manifest may omit some. Uncommitted copies are
-     * harmless, since their originals are still in the log.
+     * Lists every segment on disk at its full length, because a corrupt manifest may omit some. Records that were
+     * copied but not committed are harmless, since the originals are still in the log.
      */
     private List<Manifest.Extent> extentsOnDisk() throws IOException {
         List<Manifest.Extent> extents = new ArrayList<>();

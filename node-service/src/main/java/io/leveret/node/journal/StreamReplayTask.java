@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Replays one stream to its owner as a restart would, while the journal is in use. The background thread runs it before
- * a reclaim job commits or after it finishes, so that the owner is notified of every later record move.
+ * Replays one journal stream to its owner as a restart would, but while the journal is in use. Never runs between a
+ * reclaim job's commit and its end, so that the owner is notified of every record that moves afterwards.
  */
 final class StreamReplayTask {
     private final long stream;
@@ -33,7 +33,7 @@ final class StreamReplayTask {
         return completion;
     }
 
-    /** Replays the stream on the calling thread. A failure is passed to the owner, and does not affect the journal. */
+    /** Replays the stream on the calling thread. A failure only fails {@link #completion}, not the journal. */
     void run(Manifest manifest, SegmentStore segments, Collection<WalFile> logFiles, FileWindow window) {
         completion.completeAsync(
                 () -> {
@@ -61,7 +61,7 @@ final class StreamReplayTask {
     }
 
     private void read(WalFile file, RecoveryStreams streams, FileWindow window) throws IOException {
-        // Do not read the end of an incomplete file, which the writer thread owns.
+        // The end position of an incomplete file belongs to the writer thread, and must not be read here.
         long limit = file.isComplete ? Math.min(file.end, end) : end;
         long position = file.start();
         while (position < limit) {

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * stores each checkpoint as one block after the record.
  *
  * <p>Every record in the log, segments and indexes keeps its position, and unreadable ranges become holes. Normal
- * recovery later distinguishes a torn tail from corruption. Not thread-safe. Bound: the largest record or checkpoint.
+ * recovery later distinguishes a torn tail from corruption. Not thread-safe. Holds at most one record or checkpoint in
+ * memory.
  */
 public final class V1JournalConverter {
     private static final Logger LOG = LoggerFactory.getLogger(V1JournalConverter.class);
@@ -54,7 +55,7 @@ public final class V1JournalConverter {
                 if (JournalVersions.magic(name) != 0) {
                     convert(source.open(name), target.open(name));
                 } else if (WalFile.isSpare(name)) {
-                    // Recreate it empty: its name prevents the sequence number from being reused.
+                    // Recreate the spare file empty, because its name prevents its sequence number from being reused.
                     target.open(name);
                 }
                 if (++converted % PROGRESS_LOG_INTERVAL == 0) {
@@ -92,7 +93,7 @@ public final class V1JournalConverter {
         while (offset >= 0 && offset < size) {
             ByteBuffer payload = window.readRecord(from, base, offset, FileWindow.BYTES);
             if (payload == null) {
-                // A reused log file ends with stale records, so it is cheaper to search for the next mark.
+                // A recycled log file ends with stale records, so searching only for MARK records is cheaper.
                 offset = isLog
                         ? window.findMark(from, base, offset, size)
                         : window.findNextRecord(from, base, offset, size);

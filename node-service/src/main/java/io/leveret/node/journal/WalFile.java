@@ -29,7 +29,7 @@ final class WalFile {
         return String.format(PREFIX + "%016x", sequence);
     }
 
-    /** The name of a new spare, given the newest sequence. Distinct from {@link #spareName}, for recycled files. */
+    /** The name of a newly allocated spare log file. Recycled spare files use {@link #spareName} instead. */
     static String freshName(long sequence) {
         return String.format("fresh-%016x", sequence);
     }

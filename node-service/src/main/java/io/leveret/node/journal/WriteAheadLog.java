@@ -12,17 +12,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The on-disk write-ahead log, which holds the recent records. The writer thread loops: take the pending chunks, write
- * them, fsync once, notify the listeners. The next group accumulates during the fsync.
+ * them, fsync once, notify the listeners. The next group of records accumulates during the fsync (group commit).
  *
  * <p>A group is written in order, and an older file is fsynced before a newer one is written. After a crash, the log
  * therefore holds everything up to the last fsync, and possibly some pages of the next group. Each chunk starts with a
- * mark that holds the durable position. An unreadable record below that position is corruption, and one above it is a
- * torn tail.
+ * MARK record that holds the durable position. An unreadable record below that position is corruption, and one above it
+ * is a torn tail.
  */
 final class WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
-    /** A stream, and the position of the record that dropped it. */
+    /** The deletion of a journal stream, with the log position of the record that deleted it. */
     record Drop(long stream, long position) {}
 
     private final FileStorage storage;
@@ -79,7 +79,7 @@ final class WriteAheadLog {
         return spares;
     }
 
-    /** Drops in log order, for the background thread. Each drop is enqueued before its file is complete. */
+    /** Stream deletions in log order, for the background thread. Each is enqueued before its log file is complete. */
     ConcurrentLinkedQueue<Drop> drops() {
         return drops;
     }
@@ -93,8 +93,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Writes and fsyncs one group. Returns false if nothing is pending. If it throws, none of the group's records has
-     * been confirmed, and the next call retries the same group.
+     * Writes and fsyncs one group of pending records. Returns false if nothing is pending. If it throws, none of the
+     * group's records has been confirmed, and the next call retries the same group.
      */
     boolean writeGroup() throws IOException, FsyncFailedException {
         if (group.isEmpty()) {
@@ -126,8 +126,9 @@ final class WriteAheadLog {
     }
 
     /**
-     * Writes a mark after the last record of an idle log, without an fsync. Otherwise recovery could mistake corruption
-     * in the last group for a torn tail, and truncate confirmed records. The next chunk rewrites the same mark.
+     * Appends a MARK record with the durable position to an idle log, without an fsync. Otherwise recovery could
+     * mistake corruption in the last write for a torn tail, and truncate confirmed records. The next write overwrites
+     * the mark.
      */
     void markEnd() {
         WalFile file = current;
@@ -142,7 +143,7 @@ final class WriteAheadLog {
             file.file.write(mark.clear(), Positions.offset(file.end));
             markedEnd = file.end;
         } catch (IOException e) {
-            // The next group write reports the error. Only recovery depends on this mark.
+            // Safe to ignore: the mark only helps recovery, and the next regular write reports any disk error.
             LOG.debug("cannot mark the end of the log", e);
         }
     }

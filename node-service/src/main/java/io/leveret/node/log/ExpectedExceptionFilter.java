@@ -11,17 +11,17 @@ import org.slf4j.Marker;
 /** Unless the level is debug, suppresses the stack traces that libraries log for expected failures. Thread-safe. */
 final class ExpectedExceptionFilter extends TurboFilter {
     private static final List<ExpectedFailure> EXPECTED_FAILURES = List.of(
-            // The Raft leader has reached a node that is starting or stopping, and retries.
+            // The Raft leader contacted a node that is starting or stopping, and will retry.
             new ExpectedFailure("org.apache.ratis.server", "ServerNotReadyException"),
-            // The Raft leader resent entries during the first attempt. The resend is refused and retried.
+            // The Raft leader resent entries that are still being appended. The duplicate request is retried later.
             new ExpectedFailure("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
-            // The caller has timed out, or its node is down.
+            // The gRPC caller has timed out, or its node is down.
             new ExpectedFailure("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
-            // The connection to a lost Raft leader closed as a request started. It fails like any in-flight request.
+            // A request was sent just as the connection to a failed Raft leader closed. The caller gets an error.
             new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
-            // During a partition, Hazelcast refuses requests from members that it has removed. They merge again later.
+            // During a partition, Hazelcast rejects requests from members that it has removed. They rejoin later.
             new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
-            // The caller's side of that refusal. Exceptions are never deserialised, so the request times out instead.
+            // Hazelcast's rejection arrives as an exception, which is never deserialised. The request times out.
             new ExpectedFailure(
                     "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
                     "Resolving class java.lang.Illegal"));

@@ -31,7 +31,7 @@ public final class NodeLog {
     private static final List<String> WARN_LOGGERS = List.of("org.apache", "org.springframework", "com.hazelcast");
 
     private static final List<String> ERROR_LOGGERS = List.of(
-            // These log verbosely and repeatedly that a peer is down, which the node already reports in one line.
+            // These loggers repeat verbosely that a peer is down, which the node already reports in one line.
             "org.apache.ratis.grpc.server.GrpcLogAppender",
             "org.apache.ratis.grpc.server.GrpcClientProtocolService",
             "org.apache.ratis.grpc.server.GrpcServerProtocolService",
@@ -39,10 +39,10 @@ public final class NodeLog {
             "com.hazelcast.internal.server.tcp.TcpServerConnectionErrorHandler",
             // Logs a stack trace when a peer's request arrives too early. The peer logs the reason, and retries.
             "org.apache.ratis.grpc.server.GrpcAdminProtocolService",
-            // Warns at every start that it is disabled.
+            // This Hazelcast component warns at every start that it is disabled.
             "com.hazelcast.spi.impl.operationexecutor.slowoperationdetector");
 
-    /** About 5,000 lines. */
+    /** Capacity of the in-memory buffer of recent log output: about 5,000 lines. */
     private static final int MAX_RETAINED_CHARS = 1 << 20;
 
     private static final RecentItems<String> RECENT_LINES = new RecentItems<>(MAX_RETAINED_CHARS, String::length);

@@ -120,7 +120,7 @@ final class ChannelReports {
                 channel.peerPort());
     }
 
-    /** Returns these channels' publishes to a queue and deliveries from it. An exchange appears once per channel. */
+    /** Returns the given channels' traffic to and from a queue. Publishes are listed per channel and exchange. */
     QueueTraffic traffic(List<ChannelStatistics> channels, QueueName queue) {
         List<ChannelView.Publishing> incoming = new ArrayList<>();
         List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class MetricHistory {
     /** A metric that is recorded for every queue and channel, even an idle one. */
     static final String UNACKED = "messages_unacknowledged";
-    /** Object id and metric name of the number of exchanges with publishes. All exchanges are sampled together. */
+    /** Object id and name of the gauge that counts exchanges with publishes. Shows when exchanges were sampled. */
     static final String EXCHANGES = "exchanges";
 
-    /** Metrics whose first samples are closer than this count as first sampled at the same time. */
+    /** Two metrics count as starting at the same time if their first samples are less than this far apart. */
     private static final long TOLERANCE_MILLIS = 1_000;
 
     private final MetricSampleStore store;
@@ -25,7 +25,7 @@ public final class MetricHistory {
     private final long now;
     private final long stepMillis;
     private final int stepCount;
-    /** An always-recorded metric that shows how long a counter was 0, as counters are only stored once non-zero. */
+    /** Shows since when the object has been sampled. Needed because a counter is not stored while it is still 0. */
     private final MetricSampleStore.@Nullable Sample baseline;
 
     MetricHistory(MetricSampleStore store, MetricHistoryView.Kind kind, String objectId, Window window) {

@@ -20,9 +20,9 @@ final class MetricSampleStore {
 
     private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** This many metrics take about 65 MB, or 115 MB if all of them change. */
+    /** Maximum number of tracked metrics. They take about 65 MB, or 115 MB if all of their values change. */
     private static final int MAX_METRICS = 500_000;
-    /** Total capacity of all series, in data points. Takes about 24 MB, including the reserve for watched series. */
+    /** Maximum number of data points in all time series. Together with {@link #RESERVED_POINTS}, about 24 MB. */
     private static final int MAX_POINTS = 1_400_000;
     /** Additional capacity reserved for series that are being viewed in a chart. */
     private static final int RESERVED_POINTS = 100_000;
@@ -134,7 +134,7 @@ final class MetricSampleStore {
         return lastRejectionMillis < millis;
     }
 
-    /** Chooses how a full series makes room. When memory is short, watched series take priority. */
+    /** Chooses whether a full time series may grow. When memory is short, those shown in a chart take priority. */
     private Series.GrowthPolicy growthPolicy(boolean isWatched) {
         long excess = allocatedPoints.get() - MAX_POINTS;
         if (excess < (isWatched ? RESERVED_POINTS : 0)) {

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Static information about a node, and suppliers of its live metrics. {@code optionalPlugins} lists the enabled ones,
- * and {@code bodyBytes} is the total size of the message bodies that queues hold in memory.
+ * Static information about a node, and suppliers of its live metrics. {@code optionalPlugins} lists the enabled
+ * plugins, and {@code bodyBytes} is the total size of the message bodies that queues hold in memory.
  */
 public record NodeInfo(
         String node,

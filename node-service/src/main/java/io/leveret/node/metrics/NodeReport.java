@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param owners open connections that own exclusive queues, by id
  * @param memory memory usage, in bytes
  * @param counters process counters since startup
- * @param totals sums that are sent instead of the lists
+ * @param totals aggregates that replace the lists of queues, connections and channels
  * @param faults the queues whose replica on the node has failed or lost messages
- * @param links null for releases before 1.2.0
+ * @param links the state of the node's connections to its peers; null for releases before 1.2.0
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeReport(
@@ -94,11 +94,11 @@ public record NodeReport(
         DETAILS,
         EXCHANGES,
         NODE,
-        /** Releases before 1.0.0 ignore this. */
+        /** A summary of the messages that were set aside for an operator. Releases before 1.0.0 ignore this section. */
         SET_ASIDE,
         /** Sums instead of the lists of queues, connections and channels. */
         TOTALS,
-        /** Allows one sum per vhost instead of its individual queues. */
+        /** Allows the node to return one aggregate per vhost instead of a report for each queue. */
         BY_VHOST,
         /** Allows queue reports to be served from the {@link QueueReportCache}. */
         RECENT

@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles a {@link NodeReport}. Asynchronous, because each statistic is read on its owner's thread. Thread-safe. */
+/** Assembles a {@link NodeReport} asynchronously, reading statistics on the event loops that own them. Thread-safe. */
 final class NodeReportBuilder {
     private final NodeInfo nodeInfo;
     private final ConnectionRegistry connections;
@@ -155,7 +155,7 @@ final class NodeReportBuilder {
             if (handle != null) {
                 futures.add(handle.statistics()
                         .thenApply(stats -> stats == null ? null : queueReports.report(name, stats))
-                        // A queue that is losing its leader has no statistics.
+                        // Omit a queue whose statistics are unavailable because its leader is stepping down.
                         .exceptionally(failure -> null)
                         .toCompletableFuture());
             }

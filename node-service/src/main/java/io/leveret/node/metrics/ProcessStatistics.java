@@ -123,7 +123,7 @@ public final class ProcessStatistics {
         return times;
     }
 
-    /** Adds the mean latency since startup, in milliseconds. Its "rate" is the mean since the last sample. */
+    /** Adds the mean latency since startup, in ms. The metric's rate field holds the mean since the last sample. */
     private void putLatency(Map<String, Object> times, String name, long count, long nanos) {
         Rate recentCount = rates.recordCounter(Window.Figures.NODES, nodeInfo.node(), name + " count", count);
         Rate recentNanos = rates.recordCounter(Window.Figures.NODES, nodeInfo.node(), name + " nanos", nanos);
@@ -175,7 +175,7 @@ public final class ProcessStatistics {
         Map<String, Object> memory = new LinkedHashMap<>();
         memory.put("binary", buffers);
         memory.put("code", nonHeap.getUsed());
-        // Several queues may count the same body.
+        // Cap at the used heap, because a message body that several queues share is counted once per queue.
         long bodies = Math.min(heap.getUsed(), nodeInfo.bodyBytes().getAsLong());
         memory.put("queue_procs", bodies);
         memory.put("other_proc", heap.getUsed() - bodies);

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the latest reports of all queues that this node leads, if there are many, because collecting them loads every
- * event loop. An admin refreshes the reports every five seconds for its charts, and its pages use the cache for totals
- * and sorting. Thread-safe. Bound: one report per queue that has been used.
+ * Caches the latest reports of the queues that this node leads, if there are many, because collecting them loads every
+ * event loop. The management UI refreshes the reports every five seconds for its charts, and its pages use the cache
+ * for totals and sorting. Thread-safe. Holds at most one report per queue, and omits most unused queues.
  */
 public final class QueueReportCache {
     /** Up to this many queues can be read in a few milliseconds, so they are never cached. */
     static final int CACHING_THRESHOLD = 1_000;
 
-    /** Long enough to tolerate one late or missed refresh by the admin. */
+    /** Maximum age of the cache. Long enough to tolerate one late or missed refresh by the management UI. */
     static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final NodeClock clock;
@@ -30,7 +30,7 @@ public final class QueueReportCache {
 
     private record CacheEntry(long timestampNanos, List<QueueReport> queues) {}
 
-    /** Caches the reports that contribute to a total, plus the first of each vhost, so that every vhost has a total. */
+    /** Caches the reports of queues in use, plus one report per vhost, so that every vhost appears in the totals. */
     public void update(List<QueueReport> reports) {
         if (reports.size() <= CACHING_THRESHOLD) {
             cached = null;

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Not thread-safe.
  */
 final class Series {
-    /** Enough for ten minutes with a change every five seconds, plus 50 older minutes. */
+    /** Capacity limit: enough for ten minutes of changes every five seconds, plus 50 minutes at one per minute. */
     static final int MAX_POINTS = 192;
 
     private static final long RECENT_MILLIS = 600_000;
@@ -97,7 +97,7 @@ final class Series {
         }
     }
 
-    /** Drops expired points, and points whose neighbours are within the required resolution. */
+    /** Drops expired data points, and thins out the remaining ones to the resolution that their age requires. */
     private void downsample(long now) {
         dropOldest(floorIndex(now - RETENTION_MILLIS));
         int retained = 0;
@@ -132,7 +132,7 @@ final class Series {
         return i < 0 ? initialValue : values[i];
     }
 
-    /** Interpolates linearly between two points. With {@link #valueAt}, a steady rate would appear to jump. */
+    /** Returns the linearly interpolated value. The steps of {@link #valueAt} would make a steady rate look uneven. */
     double interpolate(long time) {
         int i = floorIndex(time);
         if (i < 0 || i == size - 1) {

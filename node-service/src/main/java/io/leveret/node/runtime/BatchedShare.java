@@ -1,8 +1,9 @@
 package io.leveret.node.runtime;
 
 /**
- * Reports a fast-changing amount of memory to a {@link MessagePool.Share} in steps, to avoid taking the pool's lock per
- * message. The reservation is off by less than a step, and is zero if the amount is. Not thread-safe.
+ * Reports fast-changing memory usage to a {@link MessagePool.Share} in steps, to avoid taking the pool's lock for every
+ * message. The reservation differs from the usage by less than one step, and is zero when the usage is zero. Not
+ * thread-safe.
  */
 public final class BatchedShare {
     private final MessagePool.Share share;
@@ -14,7 +15,7 @@ public final class BatchedShare {
         this.stepBytes = stepBytes;
     }
 
-    /** The underlying share. Bytes acquired from it directly must be reported to {@link #onAcquired}. */
+    /** The underlying pool reservation. Bytes acquired from it directly must be reported to {@link #onAcquired}. */
     public MessagePool.Share share() {
         return share;
     }
@@ -27,7 +28,7 @@ public final class BatchedShare {
         return reservedBytes;
     }
 
-    /** Makes every later {@link #resize} exact. */
+    /** Disables batching, so that every later {@link #resize} updates the memory pool immediately. */
     public void stopBatching() {
         stepBytes = 1;
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Aborts a blocking call after an overall timeout, for libraries that only offer a per-read timeout. Thread-safe.
- * Bound: one per blocked thread.
+ * Aborts a blocking call after an overall timeout, for libraries that only offer a per-read timeout. Thread-safe. At
+ * most one instance is active per blocked thread.
  */
 public final class Deadline implements AutoCloseable {
     private static final ScheduledThreadPoolExecutor TIMER = createTimer();

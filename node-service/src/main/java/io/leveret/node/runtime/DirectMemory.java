@@ -26,7 +26,7 @@ public final class DirectMemory {
         return configured == 0 ? Runtime.getRuntime().maxMemory() : configured;
     }
 
-    /** Whether more than half is in use, in which case clients must use small buffers. */
+    /** Whether more than half of the direct memory is in use. Client connections must then use small buffers. */
     public static boolean isScarce() {
         return DIRECT_POOL.getMemoryUsed() > MAX_BYTES / 2;
     }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes and fsyncs a few bytes every second, so that a {@link DiskStallDetector} detects a stall even when no queue is
- * writing. The metadata may still need the disk, and Raft does not expose the duration of its fsyncs.
+ * writing. The Raft log may still need the disk, and Ratis does not expose how long its fsyncs take.
  */
 public final class DiskProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);

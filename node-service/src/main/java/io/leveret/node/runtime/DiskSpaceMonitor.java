@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the free space of the data directory, and raises an alarm before writes fail. The alarm blocks publishers,
- * so that consumers have space to settle messages. It is raised below the limit, and clears at 10% above it to avoid
- * flapping. The limit must leave the journal a few log files of space to reclaim its log.
+ * so that disk space remains for recording acks. It is raised below the limit, and clears at 10% above it to avoid
+ * flapping. The limit must be at least a few log files, because the journal needs that much free space for compaction.
  */
 public final class DiskSpaceMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);

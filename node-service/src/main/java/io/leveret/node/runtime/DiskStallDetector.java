@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>The recovery threshold is much lower than the deadline, so that the state does not flap on a very slow disk.
- * Thread-safe. Bound: one operation per thread that uses the disk.
+ * Thread-safe. Tracks at most one operation per thread that uses the disk.
  */
 public final class DiskStallDetector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);
@@ -76,7 +76,7 @@ public final class DiskStallDetector implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Starts the monitor thread, which checks fifty times per deadline. Must be called only once. */
+    /** Starts the monitor thread, whose check interval is 1/50 of the stall timeout. Must be called only once. */
     public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "disk-deadline",
@@ -87,7 +87,7 @@ public final class DiskStallDetector implements AutoCloseable {
                 faultHandler);
     }
 
-    /** Registers the start of an operation, named for the log. The caller must always call {@link Operation#end}. */
+    /** Registers the start of a disk operation. The caller must always call {@link Operation#end} afterwards. */
     public Operation startOperation(String name, String file) {
         Operation operation = new Operation(name, file);
         inFlight.add(operation);

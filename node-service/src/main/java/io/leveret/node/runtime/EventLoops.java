@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The event loops of a node. Sockets and queues share them, and messages pass through no other thread pool. The
- * composition root owns them and closes them last.
+ * The event loops of a node. Sockets and queues share them, and messages pass through no other thread pool. They are
+ * closed after all other components.
  */
 public final class EventLoops implements AutoCloseable {
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 10;

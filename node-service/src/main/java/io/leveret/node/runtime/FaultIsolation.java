@@ -2,12 +2,12 @@ package io.leveret.node.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Isolates the failure of one object's task. {@link OutOfMemoryError} is not caught, as it affects the whole JVM. */
+/** Contains a task's failure, so that other tasks continue. {@link OutOfMemoryError} is fatal, and is not caught. */
 public final class FaultIsolation {
     private FaultIsolation() {}
 
     /** Runs the task, and returns what it threw, or null if it succeeded. */
-    @SuppressWarnings("IllegalCatch") // isolates the failure of one object
+    @SuppressWarnings("IllegalCatch") // any failure of the task is returned to the caller
     public static @Nullable Throwable runCatching(Runnable task) {
         try {
             task.run();
@@ -17,7 +17,7 @@ public final class FaultIsolation {
         }
     }
 
-    /** Describes a failure for an operator. Its message is left to the log, because it may contain a password. */
+    /** Describes a failure for an operator. Omits the exception's message, because it may contain a password. */
     public static String describe(Throwable failure) {
         return "an unexpected error (" + failure.getClass().getSimpleName() + "): see the log";
     }

@@ -11,7 +11,7 @@ public enum HeapBudget {
     DEFINITIONS(1, 2),
     /** Connections, channels and consumers. */
     CLIENTS(1, 2),
-    /** State per publisher and queue. Uses what {@link #OBJECTS} leaves free: see {@link #publisherStateLimit}. */
+    /** State kept per publisher and queue. Shrinks as {@link #OBJECTS} fills up: see {@link #publisherStateLimit}. */
     PUBLISHER_STATE(1, 8),
     /** The limit for each kind of large policy or parameter, and for the permissions of a vhost. */
     SETTINGS(1, 16),
@@ -20,13 +20,13 @@ public enum HeapBudget {
      * cache would lengthen GC pauses, and stay resident.
      */
     QUEUED_BODIES(1, 10, 64),
-    /** The {@link MessagePool}. Reduced when the objects take much of the heap: see {@link #messagePoolLimit}. */
+    /** The {@link MessagePool}. Shrinks if definitions and clients use much heap: see {@link #messagePoolLimit}. */
     MESSAGES(1, 4),
     /** The combined limit of {@link #OBJECTS} and {@link #MESSAGES}. */
     OBJECTS_AND_MESSAGES(3, 4),
     /**
-     * The default maximum body size. A body is in memory up to three times (as received, in the journal's write buffer,
-     * and in a segment's), and a leader may receive one from each node.
+     * The default maximum message body size. A body is in memory up to three times (as received, and in the write
+     * buffers of the log and of a segment), and a queue leader may receive such a body from each node concurrently.
      */
     LARGEST_BODY(1, 16),
     /** Records waiting to be written to the journal. */
@@ -34,12 +34,12 @@ public enum HeapBudget {
     /** Data that this node's leaders have accepted, but a given replica node has not yet stored. */
     REPLICATION_WINDOW(1, 32, 16),
 
-    /** Publishes from other nodes that await admission. They count towards {@link #MESSAGES} on their origin nodes. */
+    /** Publishes from other nodes that await admission. They also count towards the sender's {@link #MESSAGES}. */
     REMOTE_PUBLISHES(1, 8, 128),
 
-    /** The maximum body size in a restore. The journal and the links to mirrors also need memory for the body. */
+    /** The maximum body size when restoring a backup. The journal and replication need further copies of a body. */
     RESTORED_BODY(1, 4, 128),
-    /** Direct memory buffered for a peer that is not reading. Beyond this, a link without progress is closed. */
+    /** Direct memory buffered for a peer node that is not reading. Beyond this, a stalled connection is closed. */
     STALLED_LINK(1, 4, 128);
 
     private final int numerator;
@@ -77,15 +77,15 @@ public enum HeapBudget {
                 OBJECTS_AND_MESSAGES.bytesFor(heapBytes) - Math.min(objectBytes, OBJECTS.bytesFor(heapBytes)));
     }
 
-    /** The limit of {@link #PUBLISHER_STATE}, given the objects' memory. At least 1/8 of its maximum. */
+    /** The limit of {@link #PUBLISHER_STATE}, given the usage of {@link #OBJECTS}. At least 1/8 of the full budget. */
     public static long publisherStateLimit(long objectBytes, long heapBytes) {
         long maxLimit = PUBLISHER_STATE.bytesFor(heapBytes);
         return Math.max(maxLimit / 8, Math.min(maxLimit, OBJECTS.bytesFor(heapBytes) - objectBytes));
     }
 
     /**
-     * The limit of {@link #DEFINITIONS} or {@link #CLIENTS}, given the usage of the other. That usage is capped at its
-     * own limit, which it may exceed after a restart with a smaller heap, so that clients can always connect.
+     * The limit of {@link #DEFINITIONS} or {@link #CLIENTS}, given the usage of the other budget. That usage is capped
+     * at its own limit, which it may exceed after a restart with a smaller heap, so that clients can always connect.
      */
     public long limitGivenUsage(long otherBytes, long heapBytes) {
         return Math.min(bytesFor(heapBytes), OBJECTS.bytesFor(heapBytes) - Math.min(otherBytes, bytesFor(heapBytes)));

@@ -15,12 +15,12 @@ final class HeapShrinkPolicy {
     /** CPU usage below which the process counts as idle: a fifth of a core. */
     private static final long IDLE_CPU_NANOS = PERIOD.toNanos() / 5;
 
-    /** Shrinking stops after a period that frees less than the heap size divided by this. */
+    /** Shrinking stops once a period frees less than 1/50 of the heap. */
     private static final int MIN_PROGRESS_DIVISOR = 50;
 
-    /** Growth up to the heap size divided by this is ignored: with many queues, statistics alone cause that much. */
+    /** Heap growth of up to a quarter is ignored, because with many queues, collecting statistics causes that much. */
     private static final int GROWTH_DIVISOR = 4;
-    /** Limits repeated shrinks, because a light, steady load makes the heap grow again after each one. */
+    /** Limits how often shrinking restarts, because under a light, steady load the heap grows back every time. */
     private static final int MAX_REPEATS = 2;
 
     /** @param cpuNanos a running total, without the collector's CPU time */
@@ -37,12 +37,12 @@ final class HeapShrinkPolicy {
     }
 
     private Sample previous = new Sample(0, 0, 0);
-    /** Zero while shrinking is in progress. */
+    /** Number of sampling periods until the next shrink. Zero while shrinking is in progress. */
     private int periodsToWait = PERIODS_AFTER_LOAD;
 
     private int repeats;
 
-    /** Returns whether to shrink now. Repeats while effective, as G1 needs ten or more collections to compact. */
+    /** Returns whether to shrink the heap now. True as long as it helps, as G1 needs ten or more GCs to compact. */
     boolean onSample(Sample current) {
         if (current.cpuNanos - previous.cpuNanos >= IDLE_CPU_NANOS) {
             periodsToWait = PERIODS_AFTER_LOAD;
@@ -52,7 +52,7 @@ final class HeapShrinkPolicy {
         } else if (!current.isSmallerThan(previous)) {
             periodsToWait = PERIODS_BETWEEN_SHRINKS;
         }
-        // G1 expands the heap when collections are frequent, so the last collection of a shrink can undo it.
+        // G1 expands the heap when GCs are frequent, so shrinking may end with a larger heap. If so, retry soon.
         if (periodsToWait > PERIODS_AFTER_LOAD && current.hasGrownSince(previous) && repeats < MAX_REPEATS) {
             periodsToWait = PERIODS_AFTER_LOAD;
             repeats++;

@@ -13,13 +13,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Returns unused heap to the OS when the process is idle, by enabling G1's periodic collections, which are concurrent,
- * unlike {@code System.gc()}. Leaving them on would cost too much CPU on an idle node with many queues.
+ * unlike {@code System.gc()}. Leaving them enabled permanently would cost too much CPU on an idle node with many
+ * queues.
  */
 public final class HeapShrinker {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);
     private static final String MAX_FREE_RATIO_OPTION = "MaxHeapFreeRatio";
     private static final String GC_INTERVAL_OPTION = "G1PeriodicGCInterval";
-    /** Short enough for at least three collections per period, because the first two only prepare the compaction. */
+    /** Allows at least three GCs per sampling period, because G1's first two only prepare the compaction. */
     private static final String GC_INTERVAL_MILLIS = "1000";
 
     private final HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -32,7 +33,7 @@ public final class HeapShrinker {
 
     private HeapShrinker() {}
 
-    /** Call once per process. Does nothing unless G1 is in use with the default periodic GC interval. */
+    /** Starts the shrinker; call once. Does nothing unless G1 is in use with the default periodic GC interval. */
     public static void start(FaultHandler faultHandler) {
         HeapShrinker shrinker = new HeapShrinker();
         if (Boolean.parseBoolean(shrinker.vm.getVMOption("UseG1GC").getValue())
@@ -57,14 +58,14 @@ public final class HeapShrinker {
         return HeapShrinkPolicy.PERIOD.toNanos();
     }
 
-    /** CPU time excluding GC and JIT threads. A thread that exits can hide one period's load. */
+    /** Sums the CPU time of live threads, excluding GC and JIT. A thread that exits makes one sample too low. */
     private long cpuNanos() {
         return Arrays.stream(threads.getAllThreadIds())
                 .map(threads::getThreadCpuTime)
                 .sum();
     }
 
-    /** Trims glibc's heap, which retains much of what the JIT compilers and large socket buffers have freed. */
+    /** Returns free native memory to the OS. glibc retains much of what the JIT and large socket buffers freed. */
     private static void trimNativeHeap() {
         try {
             ManagementFactory.getPlatformMBeanServer()

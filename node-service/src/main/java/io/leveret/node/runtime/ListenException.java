@@ -3,7 +3,7 @@ package io.leveret.node.runtime;
 import io.leveret.model.Causes;
 import java.net.InetSocketAddress;
 
-/** Thrown when a port cannot be opened. It has no cause, because a failed start prints only the innermost exception. */
+/** Thrown when a port cannot be opened. Chains no cause, as startup errors print only the innermost message. */
 public final class ListenException extends IllegalStateException {
     /** @param portName the name of the port, such as {@code AMQP} */
     public ListenException(String portName, InetSocketAddress address, Throwable failure) {

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Resolves host names to addresses of this machine. Nothing is stored, as a container's address changes on restart. */
+/** Resolves host names to addresses of this machine. Nothing is persisted, as a container's address can change. */
 public final class LocalAddresses {
     /** A container's name may only become resolvable a few seconds after its process has started. */
     private static final long RESOLVE_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();

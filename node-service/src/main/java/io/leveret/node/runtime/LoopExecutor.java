@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 final class LoopExecutor implements SerialExecutor {
     private final EventLoop loop;
     private final FaultHandler faultHandler;
-    /** Accessed on the loop only. Bound: the number of components that request a call at the end of the batch. */
+    /** Tasks to run at the end of the current batch, at most one per component. Accessed on the loop only. */
     private final ArrayDeque<Runnable> endOfBatchTasks = new ArrayDeque<>();
 
-    /** This batch's tasks for other executors, by target. Accessed on the loop only. Bound: the work of one batch. */
+    /** Tasks for other executors, buffered by target until the current batch ends. Accessed on the loop only. */
     private final Map<SerialExecutor, ArrayList<Runnable>> pendingHandOvers = new IdentityHashMap<>();
 
     private final Runnable endBatchTask = this::endBatch;
@@ -89,7 +89,7 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     private void endBatch() {
-        // Tasks added while draining belong to this batch, because its earlier tasks caused them.
+        // Also run tasks that are added while draining, because they result from the current batch.
         for (Runnable task = endOfBatchTasks.poll(); task != null; task = endOfBatchTasks.poll()) {
             runGuarded(task);
         }

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors the process's memory and the free heap after a collection, and raises the memory alarm. The alarm blocks
- * publishers, so that consumers have memory to settle messages.
+ * publishers, so that enough memory remains for consumers to drain the queues.
  *
  * <p>The alarm is active when the process uses more than the limit, or when a collection leaves less than a fifth of
  * the heap free. Unused heap does not count, because it is only returned to the OS when the node is idle. The default
@@ -20,11 +20,11 @@ public final class MemoryMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryMonitor.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final double DEFAULT_FRACTION = 0.4;
-    /** The default limit never exceeds this fraction of the memory. */
+    /** The default alarm limit never exceeds this fraction of the physical memory. */
     private static final double MAX_FRACTION = 0.8;
     /** Allowance for classes, compiled code, threads and socket buffers. */
     private static final long NON_HEAP_BYTES = 256L << 20;
-    /** Number of checks over the limit before a GC is forced. Blocked publishers allocate too little to cause one. */
+    /** Force a GC after this many checks above the limit, as blocked publishers allocate too little to trigger one. */
     private static final int CHECKS_PER_COLLECTION = 10;
 
     /** Notified of alarm changes on the monitor thread. Must not block. */

@@ -9,31 +9,31 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory budget for all messages in transit on a node. A holder acquires memory before it reads a message. These
- * rules keep a stuck holder from starving the others:
+ * The memory budget for all messages in transit on a node. A holder, such as a connection, reserves memory before it
+ * reads a message. These rules keep a stuck holder from starving the others:
  *
  * <ul>
  * <li>Each {@link Use} is limited to a fraction of what the other uses leave free.
- * <li>Half of that limit is reserved for holders that hold nothing, and a holder may acquire at most as much as it
- *     leaves free.
- * <li>A holder that holds nothing is always granted a small message. For larger messages that do not fit, each use has
- *     one <em>overdraft</em>, which goes to the longest-waiting claim. A message of any size is therefore eventually
- *     admitted.
+ * <li>Half of that limit is reserved for holders that have no memory yet, and a holder may acquire at most as much as
+ *     it leaves free.
+ * <li>A holder that has no memory yet is always granted a small message. For larger messages that do not fit, each use
+ *     has one <em>overdraft</em>: the longest-waiting request may exceed the limit. A message of any size is therefore
+ *     eventually admitted.
  * </ul>
  *
- * <p>Thread-safe. Bound: the pool, one message per use, and one small message per holder.
+ * <p>Thread-safe. Usage exceeds the pool size by at most one message per use and one small message per holder.
  */
 public final class MessagePool {
     /** A message up to this size may arrive in a single socket read, so it cannot be made to wait. */
     public static final int SMALL_BYTES = 64 << 10;
 
-    /** Maximum memory per holder. More data in flight would not increase throughput. */
+    /** Maximum memory per holder, such as one connection. More data in flight would not increase throughput. */
     private static final long MAX_HOLDER_BYTES = 32L << 20;
 
-    /** Each use is guaranteed the pool size divided by this, regardless of what the other uses hold. */
+    /** Each {@link Use} is guaranteed 1/24 of the pool, regardless of how much the others have reserved. */
     private static final int GUARANTEED_DIVISOR = 24;
 
-    /** In a nearly full pool, a holder still gets the free memory divided by this, to batch small messages. */
+    /** In a nearly full pool, a holder may still reserve 1/256 of the free memory, so it can batch small messages. */
     private static final int CONGESTED_DIVISOR = 256;
 
     private static final Use[] USES = Use.values();
@@ -41,11 +41,11 @@ public final class MessagePool {
 
     /** The purposes for which memory is acquired. */
     public enum Use {
-        /** Client publishes, until their queues respond. A small share, as a leader receives from every node. */
+        /** Client publishes that await their queues' response. Kept small, as a leader receives from all nodes. */
         PUBLISHES(4),
-        /** Fan-out copies of publishes. Capped: event loops serve publishes in order, so more only delays others. */
+        /** Copies of publishes routed to several queues. Capped, as a larger backlog only delays other publishers. */
         COPIES(8, 4L << 20),
-        /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
+        /** Publishes that wait for an unresponsive queue or a slow client, kept apart so they block no others. */
         STALLED(8, 32L << 20),
         TRANSACTIONS(2),
         /** Deliveries to consumers, from before the body is read until the socket has accepted it. */
@@ -53,7 +53,7 @@ public final class MessagePool {
         /** Dead letters and delayed messages, until their target queues have accepted them. */
         DEAD_LETTERS(4),
         BRIDGES(2),
-        /** Moves, restores, and the replication links of passive vhosts. */
+        /** Message moves between queues, restores from backups, and cross-cluster replication. */
         JOBS(2),
         /** Control API requests and their responses. */
         REQUESTS(2);
@@ -71,20 +71,20 @@ public final class MessagePool {
         }
     }
 
-    /** Callbacks of a share's owner. Called on arbitrary threads under the pool lock: only schedule work. */
+    /** Notifies the owner of a {@link Share}. Called on any thread under the pool lock, so only schedule work. */
     public interface Holder {
-        /** Called when the bytes that were last refused would now fit. They are not reserved. */
+        /** Called when the last refused request for memory would now succeed. The memory is not reserved yet. */
         void onCapacityAvailable();
 
-        /** Called when the holder starts or stops starving, that is, waiting while it holds nothing. */
+        /** Called when the holder starts or stops starving, that is, waiting for memory without holding any. */
         default void onStarvationChanged(boolean isStarved) {}
     }
 
     private static final class Account {
-        /** The waiting shares, keyed by wait number, in order of arrival. */
+        /** The shares that are waiting for memory, keyed by a sequence number in order of arrival. */
         private final NavigableMap<Long, Share> waiters = new TreeMap<>();
 
-        /** Bytes in use. Excludes the overdraft, which must not block the other holders. */
+        /** Bytes in use, excluding the one message that may exceed the limit, so that it does not block others. */
         private long usedBytes;
 
         /** The number of shares that have a {@link Holder}. */
@@ -92,13 +92,13 @@ public final class MessagePool {
 
         private @Nullable Share overdrawnShare;
 
-        /** A lower bound on the bytes requested by waiters that hold nothing. */
+        /** A lower bound on the size of the pending requests from waiters that hold no memory yet. */
         private long minFirstBytes = Long.MAX_VALUE;
 
-        /** A lower bound on the bytes that any other waiter would hold after a grant. */
+        /** A lower bound on held plus requested bytes, among the waiters that already hold memory. */
         private long minTotalBytes = Long.MAX_VALUE;
 
-        /** False only if no waiter is eligible for the overdraft. */
+        /** Whether some waiter may be eligible to exceed the limit. May be a false positive. */
         private boolean hasOverdraftCandidate;
 
         long maxFirstBytes(long limit) {
@@ -125,7 +125,7 @@ public final class MessagePool {
     }
 
     private final LongSupplier poolSize;
-    /** Guarded by this, like all state of the shares. */
+    /** Memory accounting per use. Guarded by the pool's lock, as is all state of the shares. */
     private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
 
     private long totalBytes;
@@ -141,7 +141,7 @@ public final class MessagePool {
         return accounts.computeIfAbsent(use, key -> new Account());
     }
 
-    /** Creates a share for polling or for {@link Share#claim} only. It need not be closed once it is empty. */
+    /** Creates a share without callbacks, for polling or {@link Share#claim}. Need not be closed once empty. */
     public synchronized Share share(Use use) {
         return new Share(use, NO_OP_HOLDER);
     }
@@ -151,7 +151,7 @@ public final class MessagePool {
         return new Share(use, holder);
     }
 
-    /** The current limit for all holders of this use together. */
+    /** The current memory limit of the given {@link Use}, in bytes, for all of its holders together. */
     public synchronized long limit(Use use) {
         long size = poolSize.getAsLong();
         long guaranteed = size / GUARANTEED_DIVISOR;
@@ -169,8 +169,8 @@ public final class MessagePool {
     }
 
     /**
-     * Whether bytes that another use holds may move to {@link Use#STALLED}. They are in memory already, so they may exceed the
-     * limit that applies to new claims, up to half of the pool.
+     * Whether already reserved bytes may be transferred to {@link Use#STALLED}. Because they are in memory already,
+     * they may exceed the limit that applies to new reservations, up to half of the pool.
      */
     public synchronized boolean fitsIntoStalled(long bytes) {
         return bytes(Use.STALLED) + bytes <= poolSize.getAsLong() / 2;
@@ -180,7 +180,7 @@ public final class MessagePool {
         return !account(use).waiters.isEmpty();
     }
 
-    /** The wait number of the longest-waiting share among the given uses, or 0 if none is waiting. */
+    /** The sequence number of the oldest pending memory request among the given uses, or 0 if there is none. */
     public synchronized long oldestWait(Set<Use> uses) {
         return uses.stream()
                 .filter(this::hasWaiters)
@@ -189,7 +189,7 @@ public final class MessagePool {
                 .orElse(0);
     }
 
-    /** Wakes the waiters whose requests fit, oldest first, until the account's lower bounds rule out the rest. */
+    /** Wakes the waiters whose requests now fit, oldest first. Stops early once no remaining request can fit. */
     private void wakeWaiters(Use use) {
         Account account = account(use);
         long lastWaitNumber = waitCount;
@@ -205,7 +205,7 @@ public final class MessagePool {
         }
     }
 
-    /** The fair share of one holder when all holders are busy. */
+    /** The number of bytes that each holder of the given use can expect when all of them compete for memory. */
     public synchronized long fairShareBytes(Use use) {
         return Math.min(MAX_HOLDER_BYTES, limit(use) / 2 / (account(use).holderCount + 1));
     }
@@ -224,7 +224,7 @@ public final class MessagePool {
         return account.usedBytes + (account.overdrawnShare == null ? 0 : account.overdrawnShare.overdraft);
     }
 
-    /** One holder's allocation from the pool. */
+    /** The memory that one holder, such as a connection, has reserved from the pool. */
     public final class Share implements AutoCloseable {
         private final Use use;
         private final Account account;
@@ -270,8 +270,9 @@ public final class MessagePool {
         }
 
         /**
-         * Acquires the bytes now and returns true, or else as soon as they fit, and then calls {@code onGranted} like a
-         * {@link Holder} callback. A claim is eligible for the overdraft even if its holder already holds other bytes.
+         * Acquires the bytes and returns true if they fit. Otherwise acquires them later, and then calls
+         * {@code onGranted} under the pool lock. Unlike other requests, this one may exceed the limit even if the share
+         * already holds memory.
          */
         public boolean claim(long bytes, Runnable onGranted) {
             synchronized (MessagePool.this) {
@@ -282,7 +283,7 @@ public final class MessagePool {
             }
         }
 
-        /** Cancels a pending claim. Returns false if it was already granted. */
+        /** Cancels a pending {@link #claim}. Returns false if the memory was already granted. */
         public boolean cancelClaim() {
             synchronized (MessagePool.this) {
                 boolean wasWaiting = grantCallback != null;
@@ -293,8 +294,8 @@ public final class MessagePool {
         }
 
         /**
-         * Acquires the bytes without waiting, so it may use everything that its use has left. With
-         * {@code mayExceedAlone}, it may exceed the limit while no other holder of its use holds anything.
+         * Acquires the bytes or returns false, and never waits. May take all the free memory of this share's
+         * {@link Use}. With {@code mayExceedAlone}, it may exceed the limit if no other share of that use holds memory.
          */
         public boolean acquireOrRefuse(long bytes, boolean mayExceedAlone) {
             synchronized (MessagePool.this) {
@@ -338,7 +339,7 @@ public final class MessagePool {
                 for (Use use : USES) {
                     wakeWaiters(use);
                 }
-                wake(); // an empty share can always take a small message, regardless of the bounds
+                wake(); // an empty share can always take a small message, which wakeWaiters may miss
             }
         }
 

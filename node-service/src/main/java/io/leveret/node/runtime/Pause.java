@@ -1,6 +1,6 @@
 package io.leveret.node.runtime;
 
-/** Sleeps on a thread that may block: startup, shutdown or a control request. ArchitectureTest lists the callers. */
+/** Sleeps, for threads that may block (startup, shutdown, API requests). ArchitectureTest restricts the callers. */
 public final class Pause {
     private Pause() {}
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads this process's memory usage from Linux and the JVM. */
 final class ProcessMemory implements MemoryReadings {
-    /** bin/run-node configures G1 to collect the old generation well below this ratio. */
+    /** The heap counts as full above this old-generation occupancy. bin/run-node makes G1 collect much earlier. */
     private static final double HEAP_FULL_RATIO = 0.8;
 
     private static final Path PROC_STATUS = Path.of("/proc/self/status");
@@ -57,7 +57,7 @@ final class ProcessMemory implements MemoryReadings {
                 unusedHeapBytes += usage.getCommitted() - survivedBytes(pool, usage);
             }
         }
-        // Committed memory that was never used is not resident, so the difference can be too low.
+        // Untouched heap pages are not resident, so subtracting the unused heap may underestimate the usage.
         return Math.max(oldGenBytes() + nonHeapBytes(), residentBytes() - unusedHeapBytes);
     }
 

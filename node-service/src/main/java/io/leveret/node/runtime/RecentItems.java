@@ -6,7 +6,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * A bounded buffer of the most recent items of a stream, with sequence numbers from 0. Writers never wait: a slow
- * reader is instead given the number of items it missed. Thread-safe. Bound: the total weight of the items.
+ * reader is instead given the number of items it missed. Thread-safe. The items' total weight is at most
+ * {@code maxWeight}.
  */
 public final class RecentItems<T> {
     private final long maxWeight;
@@ -20,7 +21,7 @@ public final class RecentItems<T> {
         this.weigher = weigher;
     }
 
-    /** The newest items, the number of requested ones that were already dropped, and the next sequence number. */
+    /** The items read, how many of the requested items were already evicted, and the next sequence number. */
     public record Slice<T>(List<T> items, long missed, long next) {}
 
     /** Adds an item, and drops the oldest ones that no longer fit. */

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Redacts secrets from settings, for reports that users may share. Deterministic. */
 public final class SettingsRedactor {
-    /** Matched against values as well as names, because JVM options and shovel definitions can contain passwords. */
+    /** Detects secrets in both names and values, because JVM options and shovel definitions can contain passwords. */
     private static final Pattern SECRETS =
             Pattern.compile("(?i)pass|secret|cookie|token|access_key|signing_keys|shovels|://.*[@?]");
 

@@ -1,4 +1,4 @@
-/** The only access to event loops, threads, clocks, randomness, alarms, fatal error handling and atomic files. */
+/** Shared infrastructure: event loops, threads, clocks, randomness, alarms, fatal errors and atomic files. */
 @NullMarked
 package io.leveret.node.runtime;
 

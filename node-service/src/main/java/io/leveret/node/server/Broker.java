@@ -85,7 +85,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private static final int TLS_THREADS = 2;
 
     private static final int MAX_PENDING_HANDSHAKES = 5_000;
-    /** Maximum number of changes with unpublished events. Each holds an image, mostly shared with the next. */
+    /** Maximum metadata changes queued for publishing as events. Each pins a (mostly shared) metadata snapshot. */
     private static final int MAX_PENDING_EVENTS = 10_000;
 
     private static final Duration LEADER_MOVE_TIMEOUT = Duration.ofSeconds(15);
@@ -230,7 +230,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return service;
     }
 
-    /** Recovers the replicas from the journal. They determine whether this node can rejoin after a force_boot. */
+    /** Recovers the replicas from the journal. Their message counts are needed to rejoin after a force_boot. */
     private ForceBootMonitor recoverReplicas() {
         replicas.recover();
         if (settings.roster().members().size() > 1
@@ -335,8 +335,8 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     /**
-     * Starts only Raft and the control API. The node does not propose NodeUp, so it opens no replicas, and its journal
-     * stays unchanged for the next start.
+     * Starts only Raft and the control API. The node does not announce itself as up, so it opens no queue replicas, and
+     * its journal stays unchanged for the next start.
      */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
@@ -415,7 +415,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return stage.toCompletableFuture().get();
     }
 
-    /** Pauses the node while it has no majority, because the other nodes may make conflicting decisions. */
+    /** Pauses the node while it cannot reach a majority, because the other nodes may fail over its queues. */
     private final class PauseController implements MajorityListener {
         @Override
         public void onMajorityLost() {
@@ -434,7 +434,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
     }
 
-    /** Returns the metrics, or empty until this node has its cluster's metadata. */
+    /** Returns the broker's metrics, or empty until this node has caught up with the cluster metadata. */
     Optional<BrokerMetrics> metrics() {
         return Optional.ofNullable(metrics);
     }
@@ -457,7 +457,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return components.clients.connections();
     }
 
-    /** Shuts down gracefully: closes client connections, hands over leaders, and records that this node left. */
+    /** Shuts down gracefully: closes client connections, transfers queue leadership, and marks this node as down. */
     void stop() throws InterruptedException {
         if (abortSignal.isDone() || config.isSafeMode()) {
             resources.close();
@@ -465,11 +465,11 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         connections().refusePermanently(SHUTDOWN_REASON);
         controlContext.timeline().recordStopping();
-        // An unresponsive client must not delay the handover of leaders.
+        // Use a timeout, so that an unresponsive client cannot delay the transfer of queue leadership.
         awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSyncTimeout());
         awaitOrWarn(replicas.stopDeliveries(), CLIENT_CLOSE_TIMEOUT, "some queues did not stop delivering");
-        // Exchange progress first, because peers close their links to a node that has left.
+        // Let the peers record how recent this node's data is first: they disconnect once it is marked as down.
         awaitOrWarn(
                 progressExchange.runFinalRound(), EXCHANGE_TIMEOUT, "the progress of the other nodes was not saved");
         if (store.hasMajority()) {

@@ -66,13 +66,13 @@ final class BrokerComponents {
     private static final int MAX_PENDING_HASHES = 1_000;
     private static final int HASHING_THREADS = 2;
     private static final int MAX_PENDING_SPOOL_TASKS = 1 << 16;
-    /** Default disk alarm threshold. It leaves the journal space for the few log files needed to reclaim its log. */
+    /** Default disk alarm threshold. Leaves enough free space for the few files that journal compaction needs. */
     private static final long DEFAULT_DISK_LIMIT_BYTES = 1L << 30;
 
     /** Kept small, because each pending checksum task holds a page of messages. */
     private static final int MAX_PENDING_CHECKSUMS = 4;
 
-    /** The already opened storage and links on which the components are built. */
+    /** The storage, peer transport and other services that must be open before the components are created. */
     record Dependencies(
             NodeConfig config,
             String version,
@@ -198,7 +198,7 @@ final class BrokerComponents {
         return HeapBudget.messagePoolLimit(objectBytes(), HeapBudget.heapBytes());
     }
 
-    /** Creates the timeline in the metadata directory, because a node that leaves its cluster must lose both. */
+    /** Creates the cluster event history. It is stored with the metadata, so that leaving the cluster deletes both. */
     private Timeline newTimeline(FaultHandler faultHandler) {
         Path file = MetadataDirectory.resolve(deps.data()).resolve("timeline");
         PeerControlClient peers = new PeerControlClient(

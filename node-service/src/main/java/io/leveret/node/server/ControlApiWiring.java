@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class ControlApiWiring {
     private ControlApiWiring() {}
 
-    /** Creates the control API's context from the components, and lets the bridges import definitions through it. */
+    /** Creates the context for the control API. The bridge manager also uses it to import definitions. */
     static ControlContext connect(BrokerComponents components) {
         ControlContext context = createContext(components.deps.config(), components.deps, components);
         components.bridges.setDefinitionsImporter(new DefinitionSync(context));

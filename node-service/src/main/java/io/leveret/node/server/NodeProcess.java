@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  *    '------- stopping <---stopBroker()------'
  * </pre>
  *
- * <p>Before it starts, a standby is in the state "waiting" for as long as another process owns the data directory. A
- * stopped node is in the state "leaving" while it is being reset.
+ * <p>Before it starts, a standby process on shared storage is in the state "waiting" for as long as another process
+ * owns the data directory. A stopped node is in the state "leaving" while it is being reset.
  */
 public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
@@ -78,7 +78,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     /** Set to abort a start in progress, which could otherwise wait indefinitely for other nodes. */
     private volatile boolean isStopRequested;
 
-    /** Creates a stopped node. {@code tls} is null without TLS. The listener tracks whether clients can be served. */
+    /** Creates a stopped node. {@code tls} is null if TLS is off. The listener is notified of readiness changes. */
     public NodeProcess(
             NodeConfig config,
             FaultHandler faultHandler,
@@ -106,7 +106,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         return current == null || state.isStarting() ? null : current.controlContext();
     }
 
-    /** Returns the number of set-aside messages in any broker state, or empty if their directory is unreadable. */
+    /** Counts the orphaned messages that were set aside, even while stopped. Empty if they cannot be read. */
     public Optional<Long> setAsideMessageCount() {
         return Optional.ofNullable(setAside.listWithTimeout())
                 .map(queues ->
@@ -184,7 +184,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
     }
 
-    /** Starts the broker. If it needs a restart, closes it, prepares the data directory and returns false. */
+    /** Starts the broker. If startup requires a restart, closes the broker, prepares its data and returns false. */
     private boolean tryStart(Broker newBroker) throws IOException, InterruptedException, ExecutionException {
         try {
             newBroker.start();
@@ -250,7 +250,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         return new Broker(config, data, setAside, faultHandler, version, tls, state::setPaused);
     }
 
-    /** Starts and stops a broker on an empty directory while a standby waits, as class loading dominates startup. */
+    /** Speeds up a later takeover by running a throwaway broker on an empty directory, which loads its classes. */
     private void warmUp() {
         LOG.info("warming up the standby by starting on an empty directory");
         try {
@@ -353,7 +353,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         if (config.standby() != null) {
             throw new IllegalStateException("a node with a standby belongs to no cluster");
         }
-        // Check first, because a start holds the lock while it waits for other nodes.
+        // Check the state before locking, because a starting broker holds the lock while it waits for other nodes.
         if (!state.isStarting()) {
             synchronized (lock) {
                 if (broker == null) {

@@ -39,7 +39,7 @@ public final class NodeServer implements AutoCloseable {
     private final CloseStack resources = new CloseStack();
     private volatile boolean isReady;
 
-    /** Opens the HTTP ports, which respond in any broker state. Throws if a port or certificate is unusable. */
+    /** Opens the HTTP ports, which work even if the broker is stopped. Throws if a port or certificate is unusable. */
     public NodeServer(NodeConfig config) {
         prepareDataDirectory(config);
         FaultHandler faultHandler = new FatalFaultHandler();
@@ -85,7 +85,7 @@ public final class NodeServer implements AutoCloseable {
             if (config.standby() == null && upgrade.isRequired()) {
                 new DataDirectory(config.dataDirectory(), null).runWithLock(upgrade::run);
             }
-            // The startup checks read the Raft log. A standby skips those checks, and acquires its data later.
+            // Apply a changed secret before startup reads the Raft log. A standby does not own its data yet.
             if (config.standby() == null && config.isSecretChanged()) {
                 new DataDirectory(config.dataDirectory(), null)
                         .runWithLock(() -> ComponentSettings.of(config, config.dataDirectory(), VERSION, null)

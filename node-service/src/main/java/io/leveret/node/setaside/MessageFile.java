@@ -13,13 +13,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the message file of one set-aside replica: see docs/internals/formats.md. It skips corrupt ranges, so that a
- * bad sector loses only the messages in it. Not thread-safe. Bound: one message.
+ * Reads a file of orphaned messages that were set aside from one replica: see docs/internals/formats.md. It skips
+ * corrupt ranges, so that a bad sector loses only the messages in it. Not thread-safe. Holds one message at a time.
  */
 final class MessageFile implements AutoCloseable {
-    /** Size of the length, deadline and persistence flag. */
+    /** Size of a record's header: its length, the message's expiry time and its persistence flag. */
     private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + 1;
-    /** Exceeds the largest possible body with its properties. */
+    /** Upper limit for a valid record: larger than the largest possible body plus its properties. */
     private static final int MAX_RECORD_BYTES = 160 << 20;
 
     private static final int DEADLINE_BITS = 48;
@@ -110,7 +110,7 @@ final class MessageFile implements AutoCloseable {
         return bytes;
     }
 
-    /** The deadline of the last message read. */
+    /** When the last message read expires or, in a delay queue, becomes due. */
     long deadlineMillis() {
         return deadlineMillis;
     }

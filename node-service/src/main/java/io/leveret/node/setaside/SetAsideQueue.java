@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Describes one replica's messages, which were set aside at {@code sinceMillis}. The queue is null if unknown. */
+/** Describes the orphaned messages that were set aside from one replica. {@code queue} is null if unknown. */
 public record SetAsideQueue(
         String id, @Nullable QueueDefinition queue, long messages, long bytes, long sinceMillis, String reason) {
     private static final int VERSION = 1;

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a node's set-aside messages in a directory: see docs/internals/formats.md. Only operator commands remove them.
- * Blocking, and thread-safe. Bound: one description per replica, and one page of messages.
+ * Stores orphaned messages in a directory until an operator restores or discards them: see docs/internals/formats.md.
+ * Blocking, and thread-safe. Holds one description per replica and one page of messages in memory.
  */
 public final class SetAsideStore {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideStore.class);
@@ -53,12 +53,12 @@ public final class SetAsideStore {
 
     private final Path directory;
     private final NodeClock clock;
-    /** Caches the immutable descriptions, because every status request lists the directory. */
+    /** Caches each stored queue's immutable description, because every status request lists the directory. */
     private Map<String, SetAsideQueue> cache = new HashMap<>();
 
     private final BlockingThread listingThread =
             new BlockingThread("set-aside", failure -> LOG.error("cannot list the set-aside messages", failure));
-    /** Writers hold the read lock, and {@link #deleteLeftovers} holds the write lock. */
+    /** Keeps {@link #deleteLeftovers} (write lock) from deleting temporary files that are in use (read lock). */
     private final ReadWriteLock cleanupLock = new ReentrantReadWriteLock();
 
     private final AtomicBoolean isListing = new AtomicBoolean();
@@ -224,7 +224,7 @@ public final class SetAsideStore {
         }
     }
 
-    /** Builds a description by counting. Each corrupt range counts as a message, so that a restore detects the loss. */
+    /** Rebuilds a lost description from the message file. Corrupt ranges count as messages, to reveal the loss. */
     private SetAsideQueue describeByCounting(String id, String reason) throws IOException {
         long messages = 0;
         long bytes = 0;

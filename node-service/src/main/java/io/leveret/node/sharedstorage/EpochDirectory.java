@@ -49,12 +49,12 @@ final class EpochDirectory {
         this.lease = lease;
     }
 
-    /** Whether the data directory contains an epoch directory, which means that it is used with a standby. */
+    /** Whether the data directory contains an epoch subdirectory, which means that a standby process shares it. */
     static boolean existsIn(Path dataDir) throws IOException {
         return newestEpochDir(dataDir) != null;
     }
 
-    /** Creates this epoch's directory, complete and durable. Throws if a node without a standby is using the data. */
+    /** Durably creates the subdirectory for this lease. Throws if a node without standby mode is using the data. */
     Path create() throws IOException {
         if (existsIn(dataDir)) {
             return takeOver();

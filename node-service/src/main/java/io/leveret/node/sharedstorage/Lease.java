@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's lease on the data directory for one epoch. It expires a fixed time after the start of the last
- * renewal, and the process then halts. Expiry is checked before every write, and by a watchdog thread that never uses
- * the disk.
+ * This process's lease on a shared data directory; each new owner starts a new epoch. The lease expires a fixed time
+ * after the start of the last renewal, and the process then halts. Expiry is checked before every write, and by a
+ * watchdog thread that never uses the disk.
  *
- * <p>The clock alone is not enough, because it can stop while a virtual machine is paused. Before a response relies on
- * an fsync, the lease therefore checks for the next epoch's lease file, which the next owner creates before it reads
- * any data.
+ * <p>The clock alone is not enough, because it can stop while a virtual machine is paused. Before fsynced data is
+ * acknowledged, the lease therefore checks for the next epoch's lease file, which the next owner creates before it
+ * reads any data.
  */
 public final class Lease implements WriteLease, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -41,7 +41,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private final FaultHandler faultHandler;
     private final long leaseNanos;
     private final AtomicBoolean isLost = new AtomicBoolean();
-    /** Pending ownership checks. Bound: one per definition change that awaits its response. */
+    /** Pending {@link #confirmOwnership} calls. At most one per metadata change that is in progress. */
     private final Queue<CompletableFuture<@Nullable Void>> pendingChecks = new ConcurrentLinkedQueue<>();
 
     private volatile long expiresAtNanos;
@@ -72,7 +72,7 @@ public final class Lease implements WriteLease, AutoCloseable {
 
     record Environment(NodeClock clock, FaultHandler faultHandler) {}
 
-    /** Acquires a new epoch's lease, or returns null if another process won. {@link #start} begins renewals. */
+    /** Acquires the lease, or returns null if another process was faster. Call {@link #start} to keep it renewed. */
     static @Nullable Lease tryAcquire(LeaseFiles files, long epoch, StandbySettings settings, Environment env)
             throws IOException {
         long acquiredAt = env.clock().nanoTime();
@@ -80,7 +80,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         return file == null ? null : new Lease(files, file, epoch, settings, env, acquiredAt);
     }
 
-    /** Starts the expiry watchdog, and renews the lease until the thread that writes the data takes over renewal. */
+    /** Starts the expiry watchdog, and a thread that renews the lease until the journal's writer takes that over. */
     void start() {
         worker = Worker.start("lease", this::step, faultHandler);
         watchdog = Worker.start("lease-watch", this::checkExpiry, faultHandler);
@@ -101,7 +101,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         return renewIfDue();
     }
 
-    /** Completes once the next owner is sure to find everything that was durable before this call. Thread-safe. */
+    /** Completes once any later lease holder is guaranteed to see all data fsynced before this call. Thread-safe. */
     public CompletionStage<@Nullable Void> confirmOwnership() {
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         pendingChecks.add(result);
@@ -179,7 +179,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         }
     }
 
-    /** Halts the process. Only returns in tests. */
+    /** Reports the lost lease as a fatal error, which halts the process. Returns only in tests. */
     private IOException onLeaseLost(String reason) {
         IOException error = new IOException("this process has lost its lease on the data directory: " + reason);
         if (!isLost.getAndSet(true)) {

@@ -15,15 +15,15 @@ final class LeaseExpiryDetector {
     private String content = "";
     private long lastChangeNanos;
 
-    /** Waits for the lease duration in the file, but at least {@code leaseNanos}, plus {@code marginNanos}. */
+    /** A lease expires after its stated duration (at least {@code leaseNanos}) plus {@code marginNanos}. */
     LeaseExpiryDetector(long leaseNanos, long marginNanos) {
         this.leaseNanos = leaseNanos;
         this.marginNanos = marginNanos;
     }
 
     /**
-     * Records a read of the lease file, with its monotonic start and end times, and returns whether the lease had
-     * expired at the start. A pause of this process between two reads only counts if the content is unchanged.
+     * Records a read of the lease file, and returns whether the lease had expired when the read started. Expiry
+     * requires two reads with identical content, so a pause of this process alone cannot cause it. Times are monotonic.
      */
     boolean checkExpired(long newestEpoch, String newestContent, long readStartNanos, long readEndNanos) {
         LeaseRecord lease = LeaseRecord.parse(newestContent);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseFiles {
     private static final String PREFIX = "lease-";
-    /** Number of lease files to keep. A process paused for this many epochs would not detect its successor. */
+    /** Number of lease files to keep. A process paused through this many takeovers would not notice them. */
     private static final int RETAINED_EPOCHS = 1_000;
 
     private final Path directory;

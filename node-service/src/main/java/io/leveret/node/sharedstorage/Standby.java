@@ -19,7 +19,7 @@ public final class Standby {
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
     private static final long POLL_MILLIS = 250;
 
-    /** This epoch's directory, owned while the lease is held. The lease must be closed after the last write. */
+    /** The directory that this process may use while it holds the lease. Close the lease after the last write. */
     public record Ownership(Path directory, Lease lease) {}
 
     private final Path dataDir;
@@ -36,7 +36,7 @@ public final class Standby {
         this.faultHandler = faultHandler;
     }
 
-    /** Whether the directory is used with a standby. */
+    /** Whether the data directory is shared with a standby process. */
     public static boolean isSharedDirectory(Path dataDir) throws IOException {
         return FileTree.isDirectory(dataDir) && EpochDirectory.existsIn(dataDir);
     }

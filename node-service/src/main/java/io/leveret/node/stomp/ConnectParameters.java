@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The version and heartbeat intervals (0 for none) negotiated by CONNECT, from the node's side. Deterministic. */
+/** The STOMP version and the server's heartbeat intervals (0 for none), as negotiated by CONNECT. Deterministic. */
 record ConnectParameters(String version, long sendMillis, long receiveMillis) {
 
     static final String OLDEST_VERSION = "1.0";

@@ -14,12 +14,12 @@ import java.util.Map;
  * Decodes a connection's bytes into frames. As in RabbitMQ, escapes and CRLF are recognised in all versions and frames.
  * Error messages never quote the client's input, which may contain a passcode. Not thread-safe.
  *
- * <p>Bound: {@link #MAX_HEADER_SECTION_BYTES} and one body. The body buffer grows as bytes arrive, and reserves memory
- * from the {@link MessagePool} once it exceeds the small-message size.
+ * <p>Buffers at most {@link #MAX_HEADER_SECTION_BYTES} and one body. The body buffer grows as bytes arrive, and
+ * reserves memory from the {@link MessagePool} once it exceeds 64 KiB.
  */
 final class FrameDecoder implements IncomingBodies.BodyListener {
 
-    /** Limit for the command and headers. A token fits, and the resulting properties fit in one AMQP frame. */
+    /** Maximum size of the command and headers. Large enough for an OAuth token, yet fits in one AMQP frame. */
     static final int MAX_HEADER_SECTION_BYTES = 64 << 10;
 
     static final int MAX_HEADERS = 256;
@@ -36,7 +36,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     private final int maxBodyBytes;
     private final String limitName;
 
-    /** Empty between frames. */
+    /** The command of the frame being decoded. Empty between frames. */
     private String command = "";
 
     private Map<String, String> headers = new LinkedHashMap<>();
@@ -72,13 +72,13 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
             return false;
         }
 
-        /** Whether a frame whose body is still incomplete would be routed to a stalled queue. */
+        /** Whether the frame, whose body is still arriving, would be routed to a queue that is not responding. */
         default boolean isDestinationStalled(Frame partialFrame) {
             return false;
         }
     }
 
-    /** See {@link IncomingBodies#reserve}. */
+    /** Reserves memory for a large frame body: see {@link IncomingBodies#reserve}. */
     interface BodyAllocator {
 
         IncomingBodies.Reservation reserve(int bytes, IncomingBodies.BodyListener listener);
@@ -138,7 +138,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         return true;
     }
 
-    /** Matches heartbeats, and the second NUL that some clients send. */
+    /** Whether the byte is padding between frames: a heartbeat, or the extra NUL that some clients send. */
     private static boolean isBetweenFrames(byte next) {
         return next == '\n' || next == '\r' || next == 0;
     }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 public enum Framing {
     /** No framing: plain TCP or TLS. */
     NONE,
-    /** Text messages. Bodies that are not UTF-8 are sent as binary, or a browser would disconnect. */
+    /** WebSocket text messages. Non-UTF-8 bodies are still sent as binary, because a browser would disconnect. */
     TEXT,
     BINARY;
 

@@ -48,8 +48,8 @@ final class MessageHeaders {
     private static final Set<String> STANDARD_HEADERS = Set.of(PERSISTENT, PRIORITY, TIMESTAMP, Frame.DESTINATION);
 
     /**
-     * Headers that only the node may set in a MESSAGE. Many clients use the last of repeated headers, so a publisher
-     * could otherwise forge them. {@code user-id} is included because the node has validated that property.
+     * Headers that only the broker may set in a MESSAGE frame. If a header is repeated, many clients use the last
+     * value, so a publisher could otherwise forge these. {@code user-id} is reserved for the validated AMQP property.
      */
     private static final Set<String> RESERVED =
             Set.of(SUBSCRIPTION, Frame.DESTINATION, MESSAGE_ID, REDELIVERED, ACK, Frame.CONTENT_LENGTH, "user-id");

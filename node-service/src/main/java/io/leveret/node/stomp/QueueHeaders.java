@@ -73,7 +73,10 @@ final class QueueHeaders {
         return id != null && isDurable(frame) ? durableName(destination.key(), id) : null;
     }
 
-    /** Hashes the Erlang term {@code {Key, Id}} like RabbitMQ, so that migrated subscribers keep their backlog. */
+    /**
+     * Derives a durable subscription's queue name as RabbitMQ does (MD5 of the Erlang term {@code {Key, Id}}), so that
+     * migrated subscribers keep their backlog.
+     */
     static String durableName(String key, String id) {
         ByteArrayOutputStream term = new ByteArrayOutputStream();
         term.writeBytes(TUPLE_PREFIX);

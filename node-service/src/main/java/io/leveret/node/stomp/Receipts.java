@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends responses to a client in the order of its frames. Each response waits until all earlier SENDs are confirmed, so
  * a RECEIPT also covers earlier SENDs that did not request one. No responses follow a SEND that a queue has refused.
- * Deterministic. Bound: the channel accepts no more frames while {@link #isFull}.
+ * Deterministic. To limit memory, no more frames are accepted while {@link #isFull}.
  */
 final class Receipts {
 
@@ -55,7 +55,7 @@ final class Receipts {
         });
     }
 
-    /** Runs a response once earlier SENDs are confirmed. {@code textLength} is the size of its retained text. */
+    /** Sends a response once all earlier SENDs are confirmed. {@code textLength} is for memory accounting. */
     void enqueue(int textLength, Runnable response) {
         if (isFailed) {
             return;

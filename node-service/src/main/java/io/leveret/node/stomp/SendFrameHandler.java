@@ -53,7 +53,7 @@ final class SendFrameHandler {
         }
     }
 
-    /** A transactional message is routed at commit, but validated now, so that no commit fails halfway. */
+    /** Publishes a message. In a transaction, only validates and buffers it, so that no commit fails halfway. */
     private void send(Destination destination, Frame frame, Message message, boolean isTransactional) {
         blocker.onPublishStarted();
         CompletionStage<Void> unblocked = blocker.whenUnblocked();

@@ -17,6 +17,6 @@ interface Session extends ChannelContext {
     /** Suspends the channel until all its SENDs are confirmed. If one is refused, the channel never resumes. */
     void afterConfirms(Runnable continuation);
 
-    /** Runs these steps ahead of any queued frames. */
+    /** Runs the given tasks before any frames that are waiting to be processed. */
     void runFirst(List<Runnable> steps);
 }

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Declares one connection's {@code /queue/} destinations on first use and after a deletion, so that no message is
- * dropped despite its RECEIPT. Used on the connection's event loop. Bound: {@link #MAX_CACHED_DECLARATIONS}.
+ * Declares a connection's {@code /queue/} destinations on first use and after a deletion, so that no SEND is dropped as
+ * unroutable. Used on the connection's event loop. Caches at most {@link #MAX_CACHED_DECLARATIONS} declarations.
  */
 final class SharedQueues {
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The only channel of a STOMP connection: sequential, always in confirm mode, and used on the connection's loop. */
+/** A STOMP connection's only channel. Processes frames in order on the event loop, always with publisher confirms. */
 final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Client {
 
     private static final Logger LOG = LoggerFactory.getLogger(StompChannel.class);
@@ -42,7 +42,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private final Subscriptions subscriptions;
     private final SendFrameHandler sendHandler;
 
-    /** For error reports. The frame itself is not retained, or an idle connection would hold its body. */
+    /** The current frame's receipt header, for errors. Keeping the whole frame would pin its body while idle. */
     private @Nullable String currentReceipt;
 
     private @Nullable String currentTransaction;
@@ -169,7 +169,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         }
     }
 
-    /** An error in a transaction closes the connection, because a later COMMIT would be incomplete. */
+    /** Sends an ERROR frame. Inside a transaction, also closes the connection, so that no partial COMMIT follows. */
     @Override
     public void onCommandFailed(Throwable cause) {
         StompException error = StompException.of(cause).withHeader("receipt-id", currentReceipt);
@@ -252,7 +252,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         commands.runFirst(steps);
     }
 
-    /** Defers the responses until all confirms are reported, because responses may trigger more publishes. */
+    /** Records a publisher confirm. RECEIPTs wait for the end of the batch, as they may trigger more publishes. */
     @Override
     public void confirm(long tag, boolean isMultiple, boolean isConfirmed) {
         receipts.onConfirm(tag, isMultiple, isConfirmed);
@@ -289,7 +289,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         return subscriptions.get(consumerTag);
     }
 
-    /** Closes the connection, so that clients resubscribe. RabbitMQ leaves it open, and many then wait forever. */
+    /** Closes the connection so that the client resubscribes. RabbitMQ leaves it open, and many clients then hang. */
     @Override
     public void onConsumerCancelled(String consumerTag) {
         StompSubscription subscription = subscriptions.get(consumerTag);

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike in AMQP, a client may send frames without waiting for any response, and then close its socket. The
  * connection therefore outlives its socket until all received frames are processed, or its drain timeout expires.
  *
- * <p>Bound: at most {@link #MAX_PRE_LOGIN_BYTES} are decoded before login. After that, the {@code ReadingGate} bounds
- * the input.
+ * <p>At most {@link #MAX_PRE_LOGIN_BYTES} are decoded before login. After that, the {@code ReadingGate} applies
+ * backpressure.
  */
 final class StompConnection extends ClientConnection
         implements FrameDecoder.Listener, StompChannel.Host, WebSocketHandler.Client {
 
-    /** Small enough that no body received before login needs memory from the pool. */
+    /** Maximum input before login. Small enough that no frame body needs a {@link MessagePool} reservation. */
     private static final int MAX_PRE_LOGIN_BYTES =
             Math.min(FrameDecoder.MAX_HEADER_SECTION_BYTES, MessagePool.SMALL_BYTES);
 
@@ -68,7 +68,7 @@ final class StompConnection extends ClientConnection
         RUNNING,
         /** DISCONNECT was received, and the exclusive queues are being deleted. */
         LEAVING,
-        /** The last frame was sent. Further input is discarded, or the client could get a TCP reset instead. */
+        /** The last frame was sent. Input is still read and discarded, so that a TCP reset cannot lose that frame. */
         CLOSING
     }
 
@@ -203,7 +203,7 @@ final class StompConnection extends ClientConnection
 
     @Override
     public void refuse(ClientLogin.Rejection kind, String reason) {
-        // Many clients send the server's host name in this header, as the specification suggests.
+        // Many clients put the server's host name in the "host" header, which selects the vhost here.
         String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
         close(StompException.fatal(BAD_CONNECT, reason + hint));
     }

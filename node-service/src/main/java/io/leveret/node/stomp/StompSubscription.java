@@ -18,7 +18,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
     private final String idPrefix;
     private final boolean hasAckHeader;
 
-    /** The tags of unsettled deliveries in {@code client} mode, ascending. Bound: the prefetch. */
+    /** The tags of unacknowledged deliveries in {@code client} ack mode, ascending. Limited by the prefetch count. */
     private final ArrayDeque<Long> unsettled = new ArrayDeque<>(0);
 
     enum AckMode {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages one connection's subscriptions, their queues and its temporary reply queues. Each subscription is a consumer,
- * with the same tag as in RabbitMQ. Used on the connection's event loop. Bound: the consumer limits.
+ * with the same tag as in RabbitMQ. Used on the connection's event loop. The consumer limits cap their number.
  */
 final class Subscriptions {
 
@@ -34,10 +34,10 @@ final class Subscriptions {
     private final Transactions transactions;
     private final Map<String, ActiveSubscription> byTag = new HashMap<>();
 
-    /** Cancelled subscriptions in {@code client} mode, by the tags of their unsettled deliveries. */
+    /** Maps unacknowledged delivery tags to their cancelled subscription, for cumulative ACKs after UNSUBSCRIBE. */
     private final Map<Long, StompSubscription> cancelled = new HashMap<>();
 
-    /** A queue with a generated name and no consumer yet. Nothing else would delete it, so it is deleted on close. */
+    /** A generated queue that has no consumer yet. Deleted on close, because auto-delete would never trigger. */
     private @Nullable String unconsumedQueue;
 
     private boolean isClosed;
@@ -114,7 +114,7 @@ final class Subscriptions {
                     // Consume before binding, or a crash in between would leave a queue that grows forever.
                     consume.accept(name, () -> bind.accept(onDone));
                 } else {
-                    // Bind before consuming, so that the RECEIPT precedes the backlog.
+                    // Bind before consuming, so that the RECEIPT is sent before the queue's existing messages.
                     bind.accept(() -> consume.accept(name, onDone));
                 }
             });
@@ -131,7 +131,7 @@ final class Subscriptions {
         });
     }
 
-    /** Builds the consumer arguments. Stream arguments are included so that they are rejected, not ignored. */
+    /** Builds the consumer arguments. Passes on x-stream-* headers, so that they cause an error, as unsupported. */
     private static Map<String, @Nullable Object> consumerArguments(Frame frame) {
         Map<String, @Nullable Object> arguments = new HashMap<>();
         frame.headers().forEach((name, value) -> {
@@ -227,7 +227,7 @@ final class Subscriptions {
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
         ActiveSubscription active = byTag.get(messageId.substring(0, tagEnd));
-        // Check the session id, because after a reconnect the same number refers to another message.
+        // Check the session id, because after a reconnect the same delivery tag refers to another message.
         if ((active == null && !consumers.isUnsettled(deliveryTag))
                 || !messageId.startsWith(session.id(), tagEnd + StompSubscription.SEPARATOR.length())) {
             throw StompException.nonFatal(

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open transactions of one connection, by name. Unlike in AMQP, several may be interleaved. A commit settles
- * deliveries only after its messages are confirmed, so that a client that forwards messages loses none. Used on the
- * connection's event loop. Bound: {@link #MAX_OPEN}, and the {@link PublishWindow}.
+ * The open transactions of one connection, by name. Unlike in AMQP, several may be interleaved. A commit applies its
+ * ACKs only after its SENDs are confirmed, so that a client that forwards messages loses none. Used on the connection's
+ * event loop. At most {@link #MAX_OPEN} may be open, and the {@link PublishWindow} limits their total size.
  */
 final class Transactions {
 

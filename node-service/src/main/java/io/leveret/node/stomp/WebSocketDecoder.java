@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Decodes a client's WebSocket frames (RFC 6455, section 5.2), and forwards their payload as it arrives. Netty's
  * decoder buffers each whole frame, which would hide an upload from the size limits, the memory pool and the
- * heartbeats. Used on the socket's event loop. Bound: one header, or one control frame.
+ * heartbeats. Used on the socket's event loop. Buffers at most one header or one control frame.
  */
 final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFrameDecoder {
 

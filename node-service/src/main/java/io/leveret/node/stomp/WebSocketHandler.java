@@ -49,7 +49,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     /** Large enough for Basic authentication with a token as the password. */
     private static final int MAX_HTTP_HEADER_BYTES = 64 << 10;
 
-    /** In order of preference. */
+    /** The supported WebSocket subprotocols, in order of preference. */
     private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
 
     private static final String BASIC_PREFIX = "Basic ";
@@ -80,7 +80,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HTTP_HEADER_BYTES)),
                 new HttpObjectAggregator(0, true) {
-                    // Netty would respond to each one and keep the socket open, even if the client never reads.
+                    // By default, Netty responds to every oversized request, even if the client never reads.
                     @Override
                     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
                         if (!hasResponded) {
@@ -207,7 +207,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             request.headers()
                     .set(
                             HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL,
-                            subprotocol); // otherwise Netty picks the first one offered
+                            subprotocol); // otherwise Netty picks the client's first choice
         }
         WebSocketServerHandshaker13 handshaker =
                 new WebSocketServerHandshaker13(

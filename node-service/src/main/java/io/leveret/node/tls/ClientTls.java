@@ -36,7 +36,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /**
  * TLS settings for an outgoing connection, parsed from URI query parameters with RabbitMQ's names. The files are read
- * for each connection, so it must not be used on an event loop.
+ * for each connection, so this class must not be used on an event loop.
  *
  * @param authorities a PEM file with the trusted CA certificates; null for the JVM's default trust store
  * @param certificate a PEM file with the client certificate; null if there is none
@@ -59,7 +59,8 @@ public record ClientTls(
     /**
      * Parses the options. {@code verifyByDefault} applies if there is no {@code verify} or {@code cacertfile}.
      *
-     * @throws IllegalArgumentException for an invalid value; the message lacks a subject, which the caller prepends
+     * @throws IllegalArgumentException for an invalid value; the caller must prefix the message with the name of the
+     *     setting
      */
     public static ClientTls of(Map<String, String> options, boolean verifyByDefault) {
         String authorities = options.get("cacertfile");
@@ -152,7 +153,7 @@ public record ClientTls(
         requestConfigurer(TlsProtocols.VERSIONS).accept(request);
     }
 
-    /** Like {@link #applyTo}, but reusable, so that the requests share their idle connections. */
+    /** Returns a reusable equivalent of {@link #applyTo}. Requests that use it share keep-alive connections. */
     public Consumer<HttpsURLConnection> requestConfigurer(List<String> versions) {
         LayeredSocketFactory socketFactory =
                 new LayeredSocketFactory((plain, host, port) -> handshake(wrapSocket(plain, host, port, versions)));

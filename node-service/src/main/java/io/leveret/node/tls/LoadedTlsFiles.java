@@ -32,8 +32,8 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * One loaded version of the TLS files. Each version has its own context, so sessions of an earlier one cannot be
- * resumed. The trust manager is null if no CA bundle is configured.
+ * The TLS files as loaded at one time. Each reload creates a new context, so that TLS sessions from before the reload
+ * cannot be resumed. The trust manager is null if no CA bundle is configured.
  */
 record LoadedTlsFiles(
         SSLContext context,

@@ -17,7 +17,7 @@ import org.springframework.core.NestedExceptionUtils;
 public final class TlsFileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFileWatcher.class);
 
-    /** Files are replaced one by one, so they are only loaded once unchanged for a whole poll interval. */
+    /** Files are only reloaded once unchanged for this long, because certificate and key are replaced one by one. */
     private static final long POLL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final TlsFiles files;

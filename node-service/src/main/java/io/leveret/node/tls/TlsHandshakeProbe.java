@@ -21,7 +21,7 @@ import org.springframework.core.NestedExceptionUtils;
 
 /** Diagnoses the failure of a mutual TLS handshake with another node. Blocking, and not thread-safe. */
 public final class TlsHandshakeProbe {
-    /** Not TLS 1.3, in which a client's handshake succeeds before the server has checked its certificate. */
+    /** The probe avoids TLS 1.3, where a client's handshake succeeds before the server has checked its certificate. */
     private static final String PROBE_TLS_VERSION = "TLSv1.2";
 
     private final TlsMaterial tls;

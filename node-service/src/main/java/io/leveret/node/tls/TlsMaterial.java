@@ -43,7 +43,7 @@ public final class TlsMaterial {
         return keyManager;
     }
 
-    /** For clients that accept no {@link #context}. Not for servers, which would keep advertising the initial CAs. */
+    /** The trust manager, for TLS clients only. A server that used it would keep advertising the initial CAs. */
     public X509ExtendedTrustManager trustManager() {
         return trustManager;
     }

@@ -30,8 +30,8 @@ public final class DataUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(DataUpgrade.class);
 
     /**
-     * Format 1 had no cluster id. All converted nodes use this one, so that they find each other, and never connect to
-     * a node that still runs the old release.
+     * The cluster id for nodes converted from format 1, which had none. They all use the same id, so that they find
+     * each other, and never connect to a node that still runs the old release.
      */
     private static final String CLUSTER_ID = "format-1";
 
@@ -43,8 +43,8 @@ public final class DataUpgrade {
     private final DirectorySwap swap;
 
     /**
-     * The members come from the settings, because format 1 did not store them. The factory creates this node's metadata
-     * settings for a roster and a data directory.
+     * {@code members} comes from the settings, because format 1 did not store the member list. {@code settingsFactory}
+     * creates this node's metadata settings for a member list and a data directory.
      */
     public DataUpgrade(
             Path dataDir, List<MemberAddress> members, BiFunction<Roster, Path, MetadataSettings> settingsFactory) {
@@ -115,7 +115,7 @@ public final class DataUpgrade {
         }
     }
 
-    /** Verifies the configured node name against the data, because the new roster is built from the settings. */
+    /** Verifies that the stored data belongs to the configured node name, which goes into the new member list. */
     private void checkNodeName(MetadataSettings settings, ClusterImage image) throws IOException {
         UUID storeId = NodeIdentity.readLast(dataDir).map(NodeIdentity::storeId).orElse(null);
         for (ClusterNode node : image.nodes().values()) {

@@ -32,7 +32,7 @@ final class DirectorySwap {
             "This folder is being converted. Start Leveret 1.0.0 or later to finish that.\n"
                     .getBytes(StandardCharsets.UTF_8);
 
-    /** One durable, idempotent change. */
+    /** One durable, idempotent step of the directory swap. */
     interface Step {
         void run() throws IOException;
     }
@@ -76,7 +76,7 @@ final class DirectorySwap {
         Files.deleteIfExists(workDir);
     }
 
-    /** The steps of the swap. They also resume an interrupted swap. */
+    /** Returns the steps of the swap, in order. Running them again resumes an interrupted swap. */
     List<Step> steps() {
         return List.of(
                 this::writeMarker,

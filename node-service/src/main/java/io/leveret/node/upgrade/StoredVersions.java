@@ -36,7 +36,7 @@ public final class StoredVersions {
         void run() throws IOException;
     }
 
-    /** Throws unless the directory is in the current format. For a node with a standby, which never converts data. */
+    /** Throws unless the directory is in the current format. Used on shared storage, where data is never converted. */
     public static void requireCurrent(Path dataDir) throws IOException {
         if (DirectorySwap.isUnfinished(dataDir) || check(dataDir).hasAny()) {
             throw new IOException("the data in " + dataDir + " is that of release 0.1.0. Start the node once without"

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds patterns that an earlier version accepted but this version rejects. Their definitions are kept but match
- * nothing, so the operator needs a warning. Deterministic.
+ * Finds regexes in policies and permissions that an earlier version accepted but this version rejects. They are kept
+ * but match nothing, so the operator needs a warning. Deterministic.
  */
 public final class UnsupportedPatternCheck {
     private final List<String> warnings = new ArrayList<>();

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A page of an exchange's bindings, numbered from 1. Of {@code total} bindings, {@code matching} pass the filter. */
+/** A page of an exchange's bindings. Pages start at 1. {@code matching} counts the bindings that pass the filter. */
 public record BindingPage(List<BindingView> bindings, int total, int matching, int page) {
     public static final int SIZE = 100;
 
-    /** Returns the requested page, converting only its elements. A page number past the end yields the last page. */
+    /** Returns the requested page, or the last one if out of range. Only that page's elements are converted. */
     public static <T> BindingPage of(
             Collection<T> all, Predicate<T> filter, int page, Function<T, BindingView> toView) {
         List<T> matching = all.stream().filter(filter).toList();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A request to the control API of one node.
  *
  * @param address the node's host:port
- * @param target the encoded path, starting with {@code /control}, and query
+ * @param target the URL-encoded path and query, starting with {@code /control}
  * @param body JSON, or empty
  * @param user the user whose permissions apply; empty for full permissions
  * @param timeout how long to wait for the response
@@ -53,12 +53,15 @@ public record ControlRequest(
         return URI.create((tls == null ? "http://" : "https://") + authority + target);
     }
 
-    /** Returns whether Java's HTTP clients and older nodes would reject the host name, e.g. for an underscore. */
+    /**
+     * Returns whether the host name must be replaced by its IP address, because Java's HTTP clients and older nodes
+     * reject some names, such as those with an underscore.
+     */
     boolean needsDnsLookup() {
         return uri().getHost() == null;
     }
 
-    /** Returns the URI to connect to. A host name that would be rejected is resolved to an address, which blocks. */
+    /** Returns the URI to connect to. Blocks to resolve the host name to an IP address if {@link #needsDnsLookup}. */
     public URI reachableUri() throws UnknownHostException {
         if (!needsDnsLookup()) {
             return uri();

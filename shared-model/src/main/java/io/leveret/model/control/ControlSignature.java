@@ -15,7 +15,7 @@ import java.util.Base64;
  * base64url without padding.
  *
  * <p>The receiver rejects a timestamp that differs from its own clock by more than {@link #SKEW_MILLIS_MAX}, and a
- * nonce that it has seen within twice that time. This prevents replay attacks.
+ * nonce that was already used within twice that time. This prevents replay attacks.
  */
 public final class ControlSignature {
     /** Header with the request time in milliseconds since the epoch, in decimal. */
@@ -24,7 +24,7 @@ public final class ControlSignature {
     /** Header with a single-use nonce of at least 16 random characters. */
     public static final String NONCE_HEADER = "Leveret-Nonce";
 
-    /** Header with the percent-encoded UTF-8 user name. If absent, it is signed as "" and grants full permissions. */
+    /** Header with the percent-encoded UTF-8 user name. A request without it signs "" and has full permissions. */
     public static final String USER_HEADER = "Leveret-User";
 
     /** Header with the body's SHA-256 in base64url. Lets the receiver verify the signature before reading the body. */
@@ -32,7 +32,7 @@ public final class ControlSignature {
 
     public static final String SIGNATURE_HEADER = "Leveret-Signature";
 
-    /** The {@code error} of a 401 for a wrong or missing signature. Missing permissions yield "not_authorised". */
+    /** Error code in a 401 response for a bad or missing signature. Missing permissions use "not_authorised". */
     public static final String REFUSED = "wrong_signature";
 
     /** Maximum clock skew between sender and receiver. A larger one indicates a wrong clock or a replay. */
@@ -42,7 +42,7 @@ public final class ControlSignature {
 
     private final byte[] key;
 
-    /** @throws IllegalArgumentException when the secret is empty */
+    /** Creates a signer for the cluster secret. Throws {@link IllegalArgumentException} if the secret is blank. */
     public ControlSignature(String secret) {
         if (secret.isBlank()) {
             throw new IllegalArgumentException("the cluster's secret is empty");
@@ -50,7 +50,7 @@ public final class ControlSignature {
         this.key = secret.strip().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The signed parts of a request besides the body. The last three are header values, and the user may be empty. */
+    /** The signed fields besides the body. User (possibly empty), time and nonce are the raw header values. */
     public record Request(String method, String target, String user, String millis, String nonce) {}
 
     /** Returns the digest of a body, as sent in {@link #BODY_HEADER}. */

@@ -2,7 +2,7 @@ package io.leveret.model.control;
 
 import org.jspecify.annotations.Nullable;
 
-/** The control API version, sent with requests and responses. A node supports all earlier versions and the next. */
+/** The control API version, sent with requests and responses. A node accepts peers up to one version newer. */
 public final class ControlVersion {
     public static final String HEADER = "Leveret-Api";
 

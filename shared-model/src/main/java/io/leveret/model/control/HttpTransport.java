@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 public final class HttpTransport implements SignedClient.Transport, SignedClient.AsyncTransport {
     private final Duration connectTimeout;
     private final HttpClient plainClient;
-    /** One client per TLS context. Each {@link SignedClient} has only one context. */
+    /** HTTP clients by TLS context. The map stays small, because each {@link SignedClient} has only one context. */
     private final Map<SSLContext, HttpClient> tlsClients = new ConcurrentHashMap<>();
     /** Runs DNS lookups, which may be slow and must not block callers of {@link #sendAsync}. */
     private final Executor dnsExecutor = Executors.newCachedThreadPool(task -> {
@@ -48,7 +48,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
                         tls, ctx -> builder().sslContext(ctx).build());
     }
 
-    /** @throws InterruptedIOException if the thread is interrupted; its interrupt status stays set */
+    /** Sends a request and waits. An interrupt causes {@link InterruptedIOException}, and the flag stays set. */
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {

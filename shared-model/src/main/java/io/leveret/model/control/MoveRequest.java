@@ -18,7 +18,7 @@ public record MoveRequest(
     /** Moves the messages to the destination unchanged. */
     public static final String MOVE = "move";
 
-    /** Adds an {@code x-death} entry, and sends the messages to the destination or else the dead-letter exchange. */
+    /** Dead-letters the messages with an {@code x-death} entry, to the destination if given or else the queue's DLX. */
     public static final String DEAD_LETTER = "dead_letter";
 
     /** Returns each dead letter to the queue from which it was last dead-lettered. */

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** Thrown when the client requires TLS but the node does not offer it. The request was not sent. */
 public final class PlainNodeException extends IOException {
-    /** The environment variable that makes nodes, admins and the CLI require TLS. */
+    /** The environment variable that makes nodes, admin servers and the CLI require TLS. */
     public static final String SETTING = "LEVERET_REQUIRE_TLS";
 
     private static final long serialVersionUID = 1;

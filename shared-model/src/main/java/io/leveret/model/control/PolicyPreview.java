@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consequences of saving or deleting a policy. The code that places mirrors also computes this preview.
+ * The consequences of saving or deleting a policy. Computed by the same code that places the mirrors.
  *
  * @param matched queues that the pattern and apply-to match
  * @param applied queues that the policy would apply to
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
  * @param bytesToCopy bytes of messages that mirrors would copy automatically
  * @param lessSafe queues that would have fewer in-sync replicas during or after the change
- * @param limited queues that may lose messages to a lower limit, or because they would drop what they refused before
+ * @param limited queues that may lose messages to a lower limit, or by dropping messages instead of refusing them
  * @param expiring queues that would be deleted when unused, or sooner than before
  * @param blocked queues that would nack publishes, because {@code ha-min-in-sync} exceeds their in-sync replicas
  * @param weakened mirrored queues that would confirm with fewer replicas, or promote a mirror that is not in sync
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     node before release 1.1.0, which does not report it
  * @param withoutMirror queues that would have no mirror, although their policy requires one
  * @param ties policies of equal priority that match the same queues
- * @param queues at most 100 of the queues that would change, the less safe ones first
+ * @param queues at most 100 of the queues that would change, starting with those counted in {@code lessSafe}
  */
 public record PolicyPreview(
         int matched,

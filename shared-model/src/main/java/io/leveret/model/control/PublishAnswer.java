@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a message was routed to any queue, and whether all of them confirmed it (absent if it was not routed). */
+/** The result of an HTTP publish: whether the message was routed and, if so, whether all its queues confirmed it. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishAnswer(
         @JsonProperty("routed") boolean isRouted,

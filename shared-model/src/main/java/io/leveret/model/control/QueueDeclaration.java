@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code PUT /queues/…}. {@code node} is the requested node of the leader; it may be absent. */
+/** The body of {@code PUT /queues/…}. The optional {@code node} selects the node for the queue's leader. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueDeclaration(
         @JsonProperty("durable") boolean isDurable,

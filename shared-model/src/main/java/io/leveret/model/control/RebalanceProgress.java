@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * Progress of the last rebalance that a node started. Once it has ended, the remaining moves are abandoned.
- * {@code planned} and {@code moved} count leaders, and {@code notes} are those of its {@link RebalancePlan}.
+ * Progress of the last rebalance that a node started. Once {@code ended} is set, no further moves happen.
+ * {@code planned} and {@code moved} count leader moves, and {@code notes} come from the {@link RebalancePlan}.
  */
 public record RebalanceProgress(
         int planned,

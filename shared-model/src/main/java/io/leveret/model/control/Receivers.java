@@ -8,18 +8,21 @@ package io.leveret.model.control;
  * a new nonce. A nonce without a dot comes from an older client.
  */
 public final class Receivers {
-    /** Header with the name of the node process, present in every response. */
+    /** Response header with the random name that the node process chose at startup. Present in every response. */
     public static final String HEADER = "Leveret-Receiver";
 
-    /** Header in a TLS node's rejections: comma-separated {@link ControlSignature#vouch} values of its certificates. */
+    /**
+     * Header that a node with TLS adds when it rejects a request. It proves that its certificates belong to the
+     * cluster, with a comma-separated {@link ControlSignature#vouch} HMAC for each.
+     */
     public static final String TLS_HEADER = "Leveret-Tls";
 
-    /** HTTP status for a request that is bound to another process. The request was not executed. */
+    /** HTTP status for a request that was signed for a different node process. The request was not executed. */
     public static final int MISDIRECTED = 421;
 
     private Receivers() {}
 
-    /** Returns whether the process with the given name may accept the nonce. */
+    /** Returns whether the nonce is addressed to the node process with the given name, or to no specific one. */
     public static boolean isFor(String name, String nonce) {
         int dot = nonce.indexOf('.');
         return dot < 0 || nonce.substring(0, dot).equals(name);

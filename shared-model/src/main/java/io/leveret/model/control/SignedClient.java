@@ -17,11 +17,11 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control API client of nodes, the admin and the CLI. It signs each request ({@link ControlSignature}), and retries
- * once if the node has restarted ({@link Receivers}). On first contact it sends an empty probe request, whose rejection
- * carries the process name and indicates whether the node supports TLS.
+ * The control API client used by nodes, the admin server and the CLI. It signs each request ({@link ControlSignature}),
+ * and retries once if the node has restarted ({@link Receivers}). On first contact it sends an empty probe request. The
+ * node rejects the probe with a response that names its process and indicates TLS support.
  *
- * <p>Thread-safe. Bound: one entry per address.
+ * <p>Caches one entry per node address. Thread-safe.
  */
 public final class SignedClient {
     private static final int NONCE_BYTES = 18;
@@ -34,7 +34,7 @@ public final class SignedClient {
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     private @Nullable SSLContext tls;
 
-    /** A known node process. {@code vouchers} prove its certificates for {@code nonce}, and are empty without TLS. */
+    /** A node process. {@code vouchers} are HMACs of its certificates and {@code nonce}, and empty without TLS. */
     private record Node(String name, String nonce, List<String> vouchers) {
         static final Node UNKNOWN = new Node("", "", List.of());
     }
@@ -89,7 +89,7 @@ public final class SignedClient {
         if (known == null) {
             return probeAndSend(request, transport);
         }
-        // A failed handshake means that the certificate changed or is gone. Nothing was sent, so retrying is safe.
+        // If the TLS handshake fails, the certificate was changed or removed. Nothing was sent, so it is safe to retry.
         return sendTo(known, request, transport)
                 .exceptionallyCompose(failure -> failure.getCause() instanceof SSLHandshakeException
                         ? probeAndSend(request, transport)
@@ -137,7 +137,7 @@ public final class SignedClient {
                 .sendAsync(sign(request, nonce).withTls(node.vouchers().isEmpty() ? null : tls()))
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        // The node may restart with different settings.
+                        // Drop the cached entry, because the node may restart with different TLS settings.
                         nodes.remove(request.address(), node);
                     }
                 })

@@ -11,7 +11,7 @@ public record SyncRequest(@Nullable String vhost, @Nullable String policy) {
         return (vhost == null || vhost.equals(queueVhost)) && (policy == null || policy.equals(queuePolicy));
     }
 
-    /** The result. {@code notStarted} counts queues whose leader did not respond or runs an older release. */
+    /** The sync result. {@code notStarted} counts queues whose leader is unresponsive or on an older release. */
     public record Result(
             long started, @JsonProperty("not_started") long notStarted) {}
 }

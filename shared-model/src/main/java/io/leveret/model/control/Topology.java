@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A page of a vhost's routing graph, small enough for one diagram. Pages are numbered from 1. {@code matching} counts
- * the exchanges and queues that qualify as starting points, across all pages.
+ * the exchanges and queues from which the graph traversal starts, across all pages.
  */
 public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, int page) {
-    /** Number of starting points (exchanges and queues) per page. */
+    /** Number of exchanges and queues per page from which the traversal of the routing graph starts. */
     public static final int STARTS = 12;
 
     /**
-     * An exchange or a queue. The two counts are the neighbours omitted because of the size limit.
+     * An exchange or a queue. The {@code more…} fields count neighbours that did not fit on the page.
      *
      * @param type such as {@code topic} or {@code classic}; null if the object is referenced but does not exist
-     * @param isStart whether this vertex is a starting point of the search
+     * @param isStart whether this vertex is a starting point of the graph traversal
      */
     public record Vertex(
             String name,

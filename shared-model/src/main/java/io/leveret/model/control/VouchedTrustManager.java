@@ -11,8 +11,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts only certificates that a node has vouched for using the cluster secret. A client therefore needs no CA file,
- * may reach a node at any address, and cannot mistake the holder of a client certificate for a node. Thread-safe.
+ * Trusts only certificates that a node has authenticated with an HMAC of the cluster secret. A client therefore needs
+ * no CA file, may reach a node at any address, and cannot mistake the holder of a client certificate for a node.
+ * Thread-safe.
  */
 final class VouchedTrustManager extends X509ExtendedTrustManager {
     private final Predicate<byte[]> isVouchedFor;

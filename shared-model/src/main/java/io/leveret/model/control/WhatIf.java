@@ -8,12 +8,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A forecast of the state of the queues if the given nodes were gone. It includes problems that already exist.
+ * A forecast of the state of the queues if the given nodes were lost or stopped. It includes problems that already
+ * exist.
  *
- * @param hasMajority whether a connected majority of the voters would remain; if not, every queue stops
+ * @param hasMajority whether a connected majority of the voting nodes would remain; if not, every queue stops
  * @param isSafe whether a majority is left, every queue continues with all its messages, and no network problem remains
  * @param effects the effects that apply to at least one queue, worst first
- * @param networkProblems a message for each broken link and each unresponsive node; empty if the departure is safe
+ * @param networkProblems a message for each broken link and each unresponsive node; empty if {@code isSafe}
  */
 public record WhatIf(
         List<String> nodes,
@@ -24,7 +25,7 @@ public record WhatIf(
     /** Maximum number of queues listed per effect. */
     public static final int NAMED_MAX = 100;
 
-    /** Releases before 1.2.0 report no network problems. */
+    /** Defaults to an empty list of network problems, because releases before 1.2.0 do not send this field. */
     public WhatIf {
         networkProblems = Objects.requireNonNullElse(networkProblems, List.of());
     }
@@ -33,7 +34,7 @@ public record WhatIf(
         this(nodes, hasMajority, isSafe, effects, List.of());
     }
 
-    /** Returns a copy that lists only queues of the given vhosts, but keeps the counts to show the full risk. */
+    /** Returns a copy that lists only queues of matching vhosts. The counts are kept, to show the full risk. */
     public WhatIf naming(Predicate<String> filter) {
         return new WhatIf(
                 nodes,
@@ -43,7 +44,7 @@ public record WhatIf(
                 networkProblems);
     }
 
-    /** The effect on a queue, ordered from worst to best. */
+    /** The effect on a queue of losing the nodes, ordered from worst to best. */
     public enum Effect {
         DELETED("be deleted, because no replica is left of a transient queue"),
         INCOMPLETE("continue without the messages that only an absent node has"),
@@ -97,7 +98,7 @@ public record WhatIf(
         }
     }
 
-    /** A queue with its future leader, if any, and the absent nodes that may have messages which that leader lacks. */
+    /** A queue, its predicted leader (if any), and the offline nodes that may hold messages the leader lacks. */
     public record AffectedQueue(
             String vhost,
             String name,

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code java.util.regex} is tried first, because it is fast for typical expressions and supports nearly all of
  * PCRE. But it backtracks, which takes exponential time for an expression such as {@code (a+)+b}, so it may read only a
  * limited number of characters per name. Past that limit, RE2 takes over, which runs in linear time. RE2 supports
- * neither look-around nor back-references, so an expression that uses them is then undecided and counts as not
+ * neither look-around nor back-references, so an expression that uses them cannot then be evaluated, and counts as not
  * matching.
  */
 public final class BoundedPattern {
     private static final int MAX_EXPRESSION_LENGTH = 4096;
     /** Maximum number of character reads by {@code java.util.regex} per name. */
     private static final int MAX_READS = 20_000;
-    /** Maximum number of matching steps per name. Steps cannot be counted, so this lowers the read limit instead. */
+    /** Maximum number of regex engine steps per name. Enforced via the read limit, since steps cannot be counted. */
     private static final int MAX_STEPS = 2_000_000;
 
     /** Maximum recursion depth of the engine. A default 1 MiB stack holds more frames, even before JIT compilation. */
@@ -45,7 +45,7 @@ public final class BoundedPattern {
         this.maxReads = Math.min(MAX_READS, MAX_STEPS / analysis.idleSteps());
     }
 
-    /** @throws IllegalArgumentException when the expression is not valid, or could take too long */
+    /** Compiles an expression. Throws {@link IllegalArgumentException} if it is invalid or too expensive to match. */
     @SuppressWarnings("IllegalCatch") // the JDK's parser also throws undocumented exceptions
     public static BoundedPattern compile(String expression) {
         if (expression.length() > MAX_EXPRESSION_LENGTH) {
@@ -60,13 +60,13 @@ public final class BoundedPattern {
         }
     }
 
-    /** Returns whether the expression matches any part of the text, or false if undecided. Never throws. */
+    /** Returns whether the expression matches any part of the text, or false if evaluation fails. Never throws. */
     public boolean isIn(String text) {
         return search(text).orElse(false);
     }
 
-    /** Like {@link #isIn}, but returns empty if neither engine can decide within its limit. */
-    @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that compiled
+    /** Like {@link #isIn}, but returns empty if java.util.regex exceeds its limit and the RE2 fallback fails too. */
+    @SuppressWarnings("IllegalCatch") // java.util.regex can throw even for an expression that compiled
     public Optional<Boolean> search(String text) {
         try {
             return pattern.matcher(new ReadLimitedCharSequence(text, maxReads)).find() ? FOUND : NOT_FOUND;
@@ -101,7 +101,7 @@ public final class BoundedPattern {
         }
     }
 
-    /** Returns an error if a valid expression might overflow the stack on some nodes, which would then disagree. */
+    /** Rejects expressions that might overflow the stack, since the match result could then differ between nodes. */
     static Optional<PatternError> validateDepth(String expression) {
         return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > MAX_FRAMES
                 ? Optional.of(new PatternError("a repeated group is too complex", 0))

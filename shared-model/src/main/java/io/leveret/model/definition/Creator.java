@@ -15,7 +15,7 @@ public record Creator(UserName name, @Nullable Grant grant) {
     }
 
     /**
-     * A snapshot of the permissions that an external backend granted, since no password or token is stored.
+     * Permissions copied from an external backend, which cannot be queried later without a password or token.
      *
      * @param backend an entry of the authentication chain, such as {@code ldap} or {@code ldap+internal}
      * @param scopes such as {@code read:VHOST/NAME/KEY} or {@code queue read:VHOST/NAME}; unused if the permissions are
@@ -28,12 +28,12 @@ public record Creator(UserName name, @Nullable Grant grant) {
         }
     }
 
-    /** Returns whether the permissions and tags of the internal user with this name apply. */
+    /** Returns whether this user's permissions and tags come from the internal user database. */
     public boolean hasInternalRights() {
         return grant == null || grant.backend().endsWith("+internal");
     }
 
-    /** Returns whether both refer to the same user, even if the permissions differ. */
+    /** Returns whether this and the other creator are the same user, even if their permissions differ. */
     public boolean isSameUser(Creator other) {
         if (!name.equals(other.name)) {
             return false;

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An expression compiled with RE2, which matches in linear time. Immutable and thread-safe. */
 final class LinearPattern {
-    /** Old Cyrillic letter forms on which RE2/J's case folding loops forever: github.com/google/re2j/issues/168. */
+    /** Start of the Cyrillic range on which RE2/J's case folding loops forever: github.com/google/re2j/issues/168. */
     private static final int FIRST_HANGING = 0x1C80;
 
     private static final int LAST_HANGING = 0x1C88;
 
-    /** RE2/J skips case folding for a range that spans both of these code points. */
+    /** Bounds of RE2/J's case folding. It does not fold a character range that covers both, so that cannot hang. */
     private static final int FIRST_FOLDED = 'A';
 
     private static final int LAST_FOLDED = 0x1044F;
@@ -31,7 +31,7 @@ final class LinearPattern {
         compiled = mayHangCompiler(expression) ? null : compile(expression);
     }
 
-    @SuppressWarnings("IllegalCatch") // RE2 rejects unsupported PCRE features, and has bugs of its own
+    @SuppressWarnings("IllegalCatch") // RE2/J throws for unsupported PCRE features, and also has bugs
     private static com.google.re2j.@Nullable Pattern compile(String expression) {
         try {
             return com.google.re2j.Pattern.compile(expression);
@@ -41,7 +41,7 @@ final class LinearPattern {
     }
 
     /** Returns whether the expression matches any part of the text, or empty if RE2 cannot evaluate it. */
-    @SuppressWarnings("IllegalCatch") // RE2 has bugs of its own
+    @SuppressWarnings("IllegalCatch") // RE2/J can throw unchecked exceptions while matching
     Optional<Boolean> search(String text) {
         try {
             return Optional.ofNullable(compiled)
@@ -51,7 +51,7 @@ final class LinearPattern {
         }
     }
 
-    /** Returns whether RE2/J might hang. To be safe, every hyphen after a bracket is treated as a range. */
+    /** Returns whether RE2/J might hang compiling the expression. Any hyphen after a {@code [} counts as a range. */
     private static boolean mayHangCompiler(String expression) {
         if (!CASE_INSENSITIVE_FLAG.matcher(expression).find()) {
             return false;

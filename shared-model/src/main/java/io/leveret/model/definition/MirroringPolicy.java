@@ -49,7 +49,7 @@ public record MirroringPolicy(
                         .map(NodeName::new)
                         .toList()
                 : List.of();
-        // After a merge, ha-params may come from a different policy than ha-mode. A mismatch disables mirroring.
+        // Disable mirroring if ha-params does not fit ha-mode, as when one of them comes from an operator policy.
         if ((mode == HaMode.EXACTLY && count < 1) || (mode == HaMode.NODES && nodes.isEmpty())) {
             return null;
         }
@@ -73,7 +73,7 @@ public record MirroringPolicy(
 
     /**
      * Returns the settings of a quorum queue, regardless of policies: three replicas, unless
-     * {@code x-quorum-initial-group-size} is set. A publish needs a majority of them.
+     * {@code x-quorum-initial-group-size} is set. A publish requires a majority of the replicas to be in sync.
      */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
         int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
@@ -87,13 +87,13 @@ public record MirroringPolicy(
         return mode == HaMode.ALL || count > 1 || nodes.size() > 1;
     }
 
-    /** Returns how many replicas must be in sync to accept a publish, given the number of data nodes. */
+    /** Returns how many replicas must be in sync to accept a publish. {@code dataNodes} excludes witness nodes. */
     public int neededInSync(boolean isQuorum, int dataNodes) {
-        // In a smaller cluster a quorum queue has fewer replicas, and needs a majority of those.
+        // A quorum queue has at most one replica per node, so a small cluster lowers the required majority.
         return isQuorum ? Math.min(minInSync, Majority.of(dataNodes)) : minInSync;
     }
 
-    /** Returns how many replicas must stay in the in-sync set however far they lag, given how many a publish needs. */
+    /** Returns the minimum size of the in-sync set, below which lagging replicas are no longer evicted. */
     public static int keptByEviction(int neededInSync) {
         return Math.max(2, neededInSync);
     }

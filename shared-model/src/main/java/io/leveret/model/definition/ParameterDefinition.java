@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime parameter of a vhost, such as a shovel or the vhost's limits, with a JSON value. The permissions of its
- * creator apply to it. A null creator is the operator, who has full permissions.
+ * A runtime parameter of a vhost, such as a shovel or the vhost's limits, with a JSON value. A shovel or federation
+ * link runs with the permissions of {@code creator}. Null stands for the operator, who has full permissions.
  */
 public record ParameterDefinition(
         VhostName vhost,
@@ -20,12 +20,12 @@ public record ParameterDefinition(
         return new ParameterDefinition(vhost, component, name, value, user);
     }
 
-    /** Returns whether changing such a parameter requires the administrator tag rather than policymaker. */
+    /** Returns whether changing the parameter requires the administrator tag rather than the policymaker tag. */
     public static boolean isForAdministrators(String component, Object value) {
         return component.equals("vhost-limits") || isStandbyLink(component, value);
     }
 
-    /** Returns whether the parameter is a passive cluster's shovel, whose URIs contain an administrator's password. */
+    /** Returns whether the parameter is a standby replication shovel, whose URIs hold an administrator password. */
     public static boolean isStandbyLink(String component, Object value) {
         return component.equals("shovel")
                 && value instanceof Map<?, ?> shovel

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
  * Parses a regular expression to estimate its cost before an engine compiles it. Syntax errors are left to the engine.
  * Deterministic, and linear in the length of the expression.
  *
- * <p>The <em>size</em> is the number of elements after expanding repetitions, so that of {@code (ab){10}} exceeds 20.
+ * <p>The <em>size</em> is the number of elements after expanding repetitions, for example over 20 for {@code (ab){10}}.
  * RE2 tracks all candidate matches in parallel, and does at most that much work per input character.
  *
  * <p>The <em>idle steps</em> are an upper bound on the elements that {@code java.util.regex} tries between two
  * character reads. It backtracks, and {@code (|){30}} can match the empty string in 2^30 ways.
  */
 final class PatternAnalyzer {
-    /** Maximum size of an expression. Names are at most 255 bytes, so larger expressions are not needed. */
+    /** Maximum number of elements after expanding repetitions. Names have at most 255 bytes, so this is ample. */
     private static final int MAX_SIZE = 5_000;
 
-    /** Maximum number of idle steps, enough for an alternation of hundreds of names. */
+    /** Maximum number of matching steps between two character reads. Allows an alternation of hundreds of names. */
     private static final int MAX_IDLE_STEPS = 1_500;
 
     /** Maximum nesting depth, because the engines recurse once per level. */
@@ -32,7 +32,7 @@ final class PatternAnalyzer {
     private static final int MAX_DIGITS = 8;
 
     private static final Pattern COUNTED_QUANTIFIER = Pattern.compile("\\{(\\d+)(?:(,)(\\d*))?}");
-    /** Matches the prefix after a group's opening parenthesis. Excludes flag x, which would change the syntax. */
+    /** Matches a group prefix such as {@code ?:} or {@code ?i}. Flag x is excluded, as it changes the syntax. */
     private static final Pattern GROUP_PREFIX =
             Pattern.compile("\\?(?:[:>=!]|<[=!]|P?<\\w+>|[imsuU]*(?:-[imsuU]+)?[:)])");
 
@@ -52,7 +52,7 @@ final class PatternAnalyzer {
     /** Maximum number of stack frames used by one iteration of any repeated group. */
     private long iterationFrames;
 
-    /** @throws PatternRejectedException when the expression is too large, or nested too deeply */
+    /** Parses the expression. Throws {@link PatternRejectedException} if it is too large or nested too deeply. */
     PatternAnalyzer(String expression) {
         text = expression;
         Cost cost = parseAlternation();
@@ -63,14 +63,14 @@ final class PatternAnalyzer {
         totalCost = cost;
     }
 
-    /** Thrown for an expression that must not be passed to any engine. */
+    /** Thrown for a regular expression that is too expensive or unsupported, and must not be compiled. */
     static final class PatternRejectedException extends IllegalArgumentException {
         PatternRejectedException(String reason) {
             super(reason);
         }
     }
 
-    /** Returns the upper bound on idle steps, which is at least 1. */
+    /** Returns an upper bound, at least 1, on the regex engine's steps between two character reads. */
     int idleSteps() {
         return (int) Math.max(1, totalCost.idleSteps);
     }
@@ -88,7 +88,7 @@ final class PatternAnalyzer {
     /**
      * The cost of a subexpression.
      *
-     * @param emptyPaths the number of paths through the subexpression, or through its remainder, that read no character
+     * @param emptyPaths the number of ways to match the subexpression, or the rest of it, without reading input
      * @param frames the stack frames used by one pass, excluding those that read a character
      */
     private record Cost(long size, boolean canBeEmpty, long emptyPaths, long idleSteps, long frames) {
@@ -103,7 +103,7 @@ final class PatternAnalyzer {
         }
 
         Cost followedBy(Cost next) {
-            // If both sides consume input, only the end of the first and the start of the second are idle.
+            // If both parts must read input, their steps between character reads do not add up, so take the maximum.
             long steps = canBeEmpty || next.canBeEmpty
                     ? idleSteps + emptyPaths * next.idleSteps
                     : Math.max(idleSteps, next.idleSteps);
@@ -127,9 +127,9 @@ final class PatternAnalyzer {
         }
 
         Cost repeated(int min, int max) {
-            // An empty group counts too, because repeating it takes time.
+            // Count an empty group as size 1, because repeating it still takes time.
             long expandedSize = Math.max(1, size) * Math.max(1, Math.max(min, max));
-            // A non-empty iteration always reads input. Of empty ones, the engine tries two if there is no maximum.
+            // Only empty iterations repeat without reading input. With no maximum, the engine tries two of them.
             int iterations = !canBeEmpty ? 1 : max == UNBOUNDED ? Math.max(2, min) : max;
             long totalPaths = 0;
             long iterationPaths = 1;
@@ -179,7 +179,7 @@ final class PatternAnalyzer {
             case '^', '$':
                 copy(1);
                 return Cost.ANCHOR;
-            case '{': // not a repetition
+            case '{': // a literal brace rather than a quantifier
                 javaSyntax.append('\\');
                 copy(1);
                 return Cost.CHARACTER;

@@ -12,9 +12,9 @@ public final class PolicyKeys {
     public static final String HA_SYNC_BATCH_SIZE = "ha-sync-batch-size";
     public static final String HA_PROMOTE_ON_SHUTDOWN = "ha-promote-on-shutdown";
     public static final String HA_PROMOTE_ON_FAILURE = "ha-promote-on-failure";
-    /** Publishes are refused while fewer replicas are in sync. */
+    /** Minimum number of in-sync replicas. Below this number, the queue refuses publishes. */
     public static final String HA_MIN_IN_SYNC = "ha-min-in-sync";
-    /** If false, {@code exactly} does not create a new mirror on another node when one of its nodes goes down. */
+    /** If false, {@code ha-mode: exactly} does not create a replacement mirror when a replica's node goes down. */
     public static final String HA_REPLACE_LOST = "ha-replace-lost";
 
     public static final String MESSAGE_TTL = "message-ttl";

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves conflicts between policies, operator policies and queue arguments for nodes and the UI. Deterministic. */
+/** Resolves conflicts between policies, operator policies and queue arguments. Also used by the UI. Deterministic. */
 public final class PolicyPrecedence {
     /** Prefix that turns a policy key into the name of the corresponding queue argument. */
     public static final String ARGUMENT_PREFIX = "x-";
@@ -48,7 +48,7 @@ public final class PolicyPrecedence {
             }
         });
         if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
-            merged.remove(PolicyKeys.HA_PARAMS); // the parameters belong to the overridden mode
+            merged.remove(PolicyKeys.HA_PARAMS); // these ha-params belong to the overridden ha-mode
         }
         return Collections.unmodifiableMap(merged);
     }
@@ -74,7 +74,7 @@ public final class PolicyPrecedence {
         };
     }
 
-    /** Compares two values of ha-params. A number of replicas wins over a list of nodes. */
+    /** Returns whether the policy's ha-params beat the operator policy's. A replica count beats a list of nodes. */
     private static boolean hasLargerParams(Object policyValue, Object operatorValue) {
         if (policyValue instanceof Number a) {
             return !(operatorValue instanceof Number b && b.longValue() > a.longValue());

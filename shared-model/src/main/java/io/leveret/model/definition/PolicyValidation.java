@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * of federation. The message names the first error. Unknown keys are only reported when all known keys are valid.
  */
 public final class PolicyValidation {
-    /** Maximum pattern length. A longer pattern is either a mistake or an attack. */
+    /** Maximum length of a policy's regular expression, as a guard against mistakes and abuse. */
     private static final int MAX_PATTERN_LENGTH = 4096;
 
     private static final String PATTERN_ERROR = "pattern should be regular expression but is invalid: ";
@@ -60,7 +60,10 @@ public final class PolicyValidation {
         return BoundedPattern.validate(pattern).map(PolicyValidation::formatError);
     }
 
-    /** Returns the error in a new policy's pattern, if any. Its matches affect failover, so all nodes must agree. */
+    /**
+     * Validates a new policy's pattern, and also rejects one that might overflow the stack. Policies affect failover,
+     * so the pattern must give the same result on every node.
+     */
     public static Optional<String> checkPolicyPattern(String pattern) {
         return checkPattern(pattern)
                 .or(() -> BoundedPattern.validateDepth(pattern).map(PolicyValidation::formatError));

@@ -9,9 +9,9 @@ import io.leveret.model.QueueName;
 public enum QueueKind {
     /** A queue that a client has declared. */
     ORDINARY,
-    /** Receives a copy of the vhost's publishes for a release 0.3.0 passive cluster. Restricted to administrators. */
+    /** Receives a copy of each publish in the vhost, for a standby cluster on release 0.3.0. Administrators only. */
     STANDBY,
-    /** Holds the messages of a delayed-message exchange until they are due. No user can use it. */
+    /** Holds the messages of a delayed-message exchange until they are due. Not accessible to users. */
     DELAY;
 
     /** The name of a vhost's {@link #STANDBY} queue. */

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types of queue, each with its arguments, policies, and replication and delivery rules. Raft commands depend on
- * these rules, so changing one for an existing type is a format change.
+ * The queue types, with the arguments, policies, and replication and delivery rules that apply to each. Applying Raft
+ * commands depends on these rules, so changing a rule of an existing type breaks format compatibility.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are immutable, and the predicates stateless
 public enum QueueType {
@@ -87,12 +87,12 @@ public enum QueueType {
         this.rules = Set.of(rules);
     }
 
-    /** Returns the declarable type for a keyword. Any other value means classic: early releases stored it unchecked. */
+    /** Parses a queue type. Unknown values map to classic, because early releases stored them without validation. */
     public static QueueType of(@Nullable Object keyword) {
         return QUORUM.hasKeyword(keyword) ? QUORUM : CLASSIC;
     }
 
-    /** Returns the declarable type that a queue's arguments select. */
+    /** Returns the type, classic or quorum, that the {@code x-queue-type} argument selects. */
     public static QueueType declaredBy(Map<String, ? extends @Nullable Object> arguments) {
         return of(arguments.get(ARGUMENT));
     }
@@ -116,7 +116,7 @@ public enum QueueType {
         return "rabbit_" + keyword + "_queue";
     }
 
-    /** Returns the arguments that only apply to other types. */
+    /** Returns the queue arguments that do not apply to this queue type. */
     public Set<String> inapplicableArguments() {
         return inapplicableArguments;
     }
@@ -136,7 +136,7 @@ public enum QueueType {
                 && policy.definition().keySet().stream().noneMatch(inapplicablePolicyKeys::contains);
     }
 
-    /** Whether even accepted policies are ignored, because a limit would release delayed messages early. */
+    /** Whether policies are ignored for this type, because a policy's limit would release delayed messages early. */
     public boolean ignoresPolicies() {
         return rules.contains(Rule.IGNORES_POLICIES);
     }
@@ -154,7 +154,7 @@ public enum QueueType {
         return rules.contains(Rule.COUNTS_DELIVERIES);
     }
 
-    /** Whether each message leaves when its delay has elapsed, even from the middle of the queue. */
+    /** Whether each message leaves the queue when its own delay has elapsed, rather than in FIFO order. */
     public boolean holdsUntilDue() {
         return rules.contains(Rule.HOLDS_UNTIL_DUE);
     }

@@ -23,7 +23,7 @@ final class ReadLimitedCharSequence implements CharSequence {
         return text.length();
     }
 
-    /** Used to extract a match, so it does not count towards the limit. */
+    /** Does not count towards the read limit, because the regex engine calls it only to extract a match. */
     @Override
     public CharSequence subSequence(int start, int end) {
         return text.substring(start, end);

@@ -155,7 +155,7 @@ public final class LenientJson {
         return elements;
     }
 
-    /** Skips a comma. The closing bracket is left for the caller. */
+    /** Skips the comma after an element, or checks that the closing bracket follows without consuming it. */
     private void skipSeparator(char end) throws NotJsonException {
         int next = peekToken();
         if (next == ',') {

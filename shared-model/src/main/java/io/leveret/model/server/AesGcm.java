@@ -12,8 +12,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Authenticated encryption for cookies and tickets. A value is URL-safe Base64 of a random prefix, the ciphertext and
- * the tag. The prefix determines the key or the nonce, so that no pair of them is used twice. Thread-safe.
+ * AES-GCM encryption for cookies and login tickets. The output is URL-safe Base64 of a random prefix, the ciphertext
+ * and the tag. The prefix is a nonce or a key salt, so that no key and nonce pair is reused. Thread-safe.
  */
 public final class AesGcm {
     private static final int NONCE_BYTES = 12;
@@ -36,12 +36,12 @@ public final class AesGcm {
         this.random = random;
     }
 
-    /** Uses one key, and the prefix as the nonce. */
+    /** Creates an instance that uses a fixed key and a random nonce for each value. */
     public static AesGcm withRandomNonces(byte[] key, Consumer<byte[]> random) {
         return new AesGcm(NONCE_BYTES, nonce -> key, nonce -> nonce, random);
     }
 
-    /** Uses the prefix as a salt. Each value has its own key, so a constant nonce is safe. */
+    /** Creates an instance that derives each value's key from a random salt, which makes a constant nonce safe. */
     public static AesGcm withDerivedKeys(UnaryOperator<byte[]> keyForSalt, Consumer<byte[]> random) {
         return new AesGcm(SALT_BYTES, keyForSalt, salt -> new byte[NONCE_BYTES], random);
     }
@@ -61,7 +61,7 @@ public final class AesGcm {
         }
     }
 
-    /** Returns empty unless the value was encrypted with the same key and associated data. */
+    /** Decrypts a value. Returns empty unless it was encrypted with the same key and associated data. */
     public Optional<byte[]> decrypt(String encoded, byte[] associatedData) {
         try {
             byte[] value = Base64.getUrlDecoder().decode(encoded);

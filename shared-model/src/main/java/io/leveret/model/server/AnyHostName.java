@@ -43,7 +43,7 @@ public class AnyHostName extends Http11NioProtocol {
         };
     }
 
-    /** Returns the header's text without converting the header, which Tomcat expects to remain bytes. */
+    /** Returns the header as a string, leaving the {@link MessageBytes} in the byte form that Tomcat expects. */
     private static String text(MessageBytes header) {
         return header.getByteChunk().toString();
     }

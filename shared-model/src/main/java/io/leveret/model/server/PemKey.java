@@ -16,8 +16,8 @@ import org.springframework.core.io.ResourceLoader;
 
 /**
  * A PEM file with a private key, which may be encrypted with any scheme that OpenSSL supports. As a Spring protocol
- * resolver, it lets SSL bundles read the decrypted key and still watch its file. The location is a path or a URI.
- * Thread-safe.
+ * resolver, it gives SSL bundles the decrypted key while they watch the original file for changes. The location is a
+ * path or a URI. Thread-safe.
  */
 public record PemKey(String location, @Nullable String password) implements ProtocolResolver {
     private static final Pattern ENCRYPTED = Pattern.compile(
@@ -71,7 +71,7 @@ public record PemKey(String location, @Nullable String password) implements Prot
         };
     }
 
-    /** Omits the password. */
+    /** Returns only the location, so that the password is never logged. */
     @Override
     public String toString() {
         return location;

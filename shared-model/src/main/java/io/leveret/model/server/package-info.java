@@ -1,4 +1,4 @@
-/** Code shared by the servers of the node and the admin. Its dependencies are not available to the CLI. */
+/** Code shared by the HTTP servers of the node and the admin UI. The CLI lacks the libraries that it depends on. */
 @NullMarked
 package io.leveret.model.server;
 

@@ -19,7 +19,7 @@ final class AuthChain {
     private final SortedMap<Integer, Entry> chain = new TreeMap<>();
     private final Entry cached = new Entry();
 
-    /** One entry of the chain. As in RabbitMQ, a backend configured for only one role is used for both. */
+    /** One {@code auth_backends} entry. As in RabbitMQ, a backend set only for authn or authz is used for both. */
     private static final class Entry {
         private @Nullable String authn;
         private @Nullable String authz;
@@ -47,7 +47,7 @@ final class AuthChain {
         }
     }
 
-    /** @throws IllegalArgumentException with the reason, if the setting is invalid */
+    /** Adds a setting to the chain and updates {@code vars}. Throws {@link IllegalArgumentException} if invalid. */
     void put(Setting setting, String variable, Map<String, String> vars) {
         String[] keyParts = (setting.key() + "..").split("\\.", -1);
         if (variable.equals(CACHED_BACKEND_VARIABLE)) {

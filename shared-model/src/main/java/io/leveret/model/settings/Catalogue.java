@@ -28,7 +28,7 @@ final class Catalogue {
         return new Catalogue("variables.txt", false);
     }
 
-    /** Loads a resource. If {@code hasTypes} is set, its second column is a type. */
+    /** Loads a catalogue from a resource. If {@code hasTypes} is set, the second column holds the value type. */
     private Catalogue(String resource, boolean hasTypes) {
         for (String line : readResource(resource).lines().toList()) {
             if (!line.isBlank() && !line.startsWith("#")) {
@@ -53,7 +53,7 @@ final class Catalogue {
         }
     }
 
-    /** Returns the rule that matches the key and value, else the key, else its longest prefix; null if none does. */
+    /** Finds the rule for a setting by key and value, then by key, then by longest wildcard prefix. Null if none. */
     @Nullable
     SettingRule find(String key, String value) {
         SettingRule rule = findExact(key, value);
@@ -62,7 +62,7 @@ final class Catalogue {
             end = key.lastIndexOf('.', end - 1);
             rule = end < 0 ? null : findExact(key.substring(0, end) + ".*", value);
         }
-        // Some keys separate the variable part with an underscore.
+        // Finally, try a wildcard rule whose prefix ends in an underscore instead of a dot.
         return rule == null && key.contains("_") ? rules.get(key.substring(0, key.lastIndexOf('_')) + "_*") : rule;
     }
 

@@ -47,7 +47,7 @@ final class ClassicFormat {
             Map.entry("management.tcp_config", "management.tcp"),
             Map.entry("management.ssl_config", "management.ssl"));
 
-    /** Maps keys of values that are unnamed in the classic format to their full {@code rabbitmq.conf} keys. */
+    /** Maps abbreviated or positional keys of the Erlang term format to their full {@code rabbitmq.conf} keys. */
     private static final Map<String, String> FULL_KEYS = Map.of(
             "vm_memory_high_watermark", "vm_memory_high_watermark.relative",
             "disk_free_limit", "disk_free_limit.absolute",
@@ -122,7 +122,7 @@ final class ClassicFormat {
     }
 
     private void clear(String key) {
-        // Keep this key, because in RabbitMQ it is the separate setting ssl_hostname_verification.
+        // Preserve hostname_verification: in RabbitMQ it is a separate setting that ssl_options does not replace.
         Setting verification =
                 key.matches("auth_(ldap|http)\\.ssl_options") ? target.get(key + ".hostname_verification") : null;
         target.clear(key);
@@ -166,7 +166,7 @@ final class ClassicFormat {
         }
     }
 
-    /** Formats a tuple as an address: a tuple of numbers is an IP address, which may be nested with a port. */
+    /** Formats an Erlang tuple such as {@code {127,0,0,1}} or {@code {{127,0,0,1},5672}} as an address. */
     private static String formatAddress(List<ErlangTerm> elements) {
         Stream<String> components = elements.stream().map(ClassicFormat::formatComponent);
         if (!elements.stream().allMatch(Digits.class::isInstance)) {

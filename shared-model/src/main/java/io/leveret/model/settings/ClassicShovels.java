@@ -22,7 +22,7 @@ final class ClassicShovels {
 
     private ClassicShovels() {}
 
-    /** @throws IllegalArgumentException when a term has the wrong shape */
+    /** Converts the shovel definitions to JSON. Throws {@link IllegalArgumentException} for a malformed term. */
     static String toJson(ErlangTerm shovels) {
         Map<String, String> byName = new LinkedHashMap<>();
         properties(shovels).forEach((name, shovel) -> {
@@ -64,7 +64,7 @@ final class ClassicShovels {
         });
     }
 
-    /** Converts a declaration, which is either a method with its fields or just a method name. */
+    /** Converts a shovel's declaration to JSON. It is an AMQP method name, with or without a list of fields. */
     private static String declaration(ErlangTerm term) {
         Map.Entry<String, ErlangTerm> method = property(term);
         Map<String, String> fields = term.isSimple() ? new LinkedHashMap<>() : values(method.getValue());
@@ -98,7 +98,7 @@ final class ClassicShovels {
         return properties;
     }
 
-    /** Parses a property. A bare key means true, and the type in {key, type, value} is ignored. */
+    /** Parses an Erlang proplist entry. A bare key means true, and the type in {key, type, value} is ignored. */
     private static Map.Entry<String, ErlangTerm> property(ErlangTerm term) {
         if (term instanceof Atom) {
             return Map.entry(term.word(), new Atom("true"));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The file {@code enabled_plugins}, with a list such as {@code [rabbitmq_management,rabbitmq_stomp].} */
+/** Reads and formats the {@code enabled_plugins} file, an Erlang list such as {@code [rabbitmq_stomp].} */
 public final class EnabledPlugins {
 
     private EnabledPlugins() {}

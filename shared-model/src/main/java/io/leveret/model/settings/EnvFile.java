@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses {@code rabbitmq-env.conf}, which sets RabbitMQ's variables, usually without their prefix. RabbitMQ runs it in
- * a shell, but this supports only assignments with quotes, variables and {@code hostname}, and rejects the rest.
+ * Parses {@code rabbitmq-env.conf}, which sets {@code RABBITMQ_*} variables, usually without the prefix. RabbitMQ runs
+ * it in a shell, but this parser accepts only assignments with quotes, variables and {@code hostname}.
  */
 final class EnvFile {
     private static final String PREFIX = "RABBITMQ_";

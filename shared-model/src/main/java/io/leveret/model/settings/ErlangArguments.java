@@ -9,7 +9,7 @@ final class ErlangArguments {
 
     private ErlangArguments() {}
 
-    /** Reads the arguments in the environment variable {@code args}. */
+    /** Parses the Erlang VM arguments in the value of {@code args}, which comes from an environment variable. */
     static void read(Setting args, SettingMap target, Map<String, String> vars, SettingsReport report) {
         for (String group : BEFORE_FLAG.split(args.value().strip(), -1)) {
             String[] tokens = group.split("\\s+", -1);

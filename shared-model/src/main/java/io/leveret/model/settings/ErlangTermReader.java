@@ -172,7 +172,7 @@ final class ErlangTermReader {
                 : new ErlangTerm.Atom(token);
     }
 
-    /** Returns whether the character ends a token. A full stop does, unless a digit follows as in a number. */
+    /** Returns whether the character ends a token. A full stop that is followed by a digit does not. */
     private boolean isTokenEnd(char c) {
         boolean isInNumber = c == '.' && pos + 1 < text.length() && Character.isDigit(text.charAt(pos + 1));
         return Character.isWhitespace(c) || DELIMITERS.indexOf(c) >= 0 || (c == '.' && !isInNumber);

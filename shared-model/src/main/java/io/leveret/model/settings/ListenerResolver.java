@@ -28,7 +28,7 @@ final class ListenerResolver {
     private final Map<String, String> vars;
     private final SettingsReport report;
 
-    /** @param env the process environment, whose Leveret variables override {@code vars} */
+    /** Creates a resolver. Leveret variables in the process environment {@code env} override those in {@code vars}. */
     ListenerResolver(Map<String, String> env, SettingMap settings, Map<String, String> vars, SettingsReport report) {
         this.env = env;
         this.settings = settings;
@@ -36,7 +36,10 @@ final class ListenerResolver {
         this.report = report;
     }
 
-    /** Prefers the keys of the listener that the admin serves (RabbitMQ has three). Call before translation. */
+    /**
+     * Gives precedence to the keys of the management listener that the admin server will open. RabbitMQ can configure
+     * three such listeners, but Leveret has only one. Must be called before the keys are translated.
+     */
     void preferServedAdminPort() {
         Setting servedPort = settings.get(HTTPS_PORT);
         for (Setting setting : settings.all()) {
@@ -52,7 +55,7 @@ final class ListenerResolver {
         }
     }
 
-    /** Removes the keys of disabled plugins. Web STOMP also uses some STOMP keys. Call before translation. */
+    /** Removes the settings of disabled plugins before they are translated. Web STOMP also needs the STOMP keys. */
     void dropKeysOfDisabledPlugins() {
         if (!isEnabled(Plugins.WEB_STOMP)) {
             dropSection("web_stomp", Plugins.WEB_STOMP);
@@ -99,7 +102,10 @@ final class ListenerResolver {
         }
     }
 
-    /** Resolves AMQP over TLS. A certificate is enough in Leveret, but RabbitMQ also requires a listener. */
+    /**
+     * Resolves the AMQP TLS port. With Leveret's own variables a certificate is enough to open it, but RabbitMQ
+     * settings must also define {@code listeners.ssl}.
+     */
     private void resolveAmqpTls() {
         boolean isClosed = !vars.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
         if (isClosed && vars.containsKey("LEVERET_TLS_CERTIFICATE")) {
@@ -113,16 +119,16 @@ final class ListenerResolver {
                     .forEach(setting -> report.addIgnored(setting, "no port has TLS without listeners.ssl"));
             vars.keySet().removeIf(name -> name.matches("[A-Z]+_TLS_.*"));
         } else if (!TRUE.equals(vars.get(VERIFY_PEER))) {
-            vars.remove("LEVERET_TLS_CA"); // only used to verify clients
+            vars.remove("LEVERET_TLS_CA"); // the CA is only needed to verify client certificates
             vars.remove(REQUIRE_PEER_CERT);
         } else if (fromEnv(VERIFY_PEER) == null) {
             vars.putIfAbsent(REQUIRE_PEER_CERT, TRUE);
-            // Without EXTERNAL, a certificate does not replace the password.
+            // Leave out EXTERNAL by default, so that a client with a certificate still needs a password.
             vars.putIfAbsent("LEVERET_AUTH_MECHANISMS", "PLAIN,AMQPLAIN");
         }
     }
 
-    /** Resolves the admin's single port, which uses HTTPS if a certificate is configured. */
+    /** Resolves the admin server's only port, which uses HTTPS if a certificate is configured. */
     private void resolveAdminTls() {
         Setting port = settings.get(HTTPS_PORT);
         Setting legacySsl = settings.get("management.listener.ssl");
@@ -143,7 +149,7 @@ final class ListenerResolver {
         }
     }
 
-    /** Resolves the metrics ports. Each RabbitMQ key binds one port, but {@code LEVERET_METRICS_BIND} binds both. */
+    /** Resolves the HTTP and HTTPS metrics ports. {@code LEVERET_METRICS_BIND} affects both, unlike RabbitMQ's keys. */
     private void resolveMetrics() {
         if (hasValue("prometheus.tcp.listener", NONE)) {
             vars.put("LEVERET_METRICS_PORT", NONE);
@@ -191,7 +197,7 @@ final class ListenerResolver {
         return value == null ? vars.getOrDefault(variable, defaultValue) : value;
     }
 
-    /** Warns if the unauthenticated metrics port is open without its plugin, which RabbitMQ would require. */
+    /** Warns if the unauthenticated metrics port is open although {@code rabbitmq_prometheus} is not enabled. */
     void warnIfMetricsPluginMissing(List<String> plugins, String file) {
         boolean isConfigured = Stream.of("LEVERET_METRICS_PORT", "LEVERET_METRICS_TLS_PORT", METRICS_BIND)
                 .anyMatch(name -> vars.containsKey(name) || fromEnv(name) != null);

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Translates the {@code auth_oauth2} keys that differ between the two file formats. Signing keys, providers and
- * resource servers are converted to their {@code advanced.config} terms, so that the node handles only one form.
+ * Translates the {@code auth_oauth2} keys that differ between {@code rabbitmq.conf} and {@code advanced.config}.
+ * Signing keys, providers and resource servers become Erlang terms, so that the node handles only one form.
  */
 final class OAuthKeys {
     static final String PREFIX = "auth_oauth2.";

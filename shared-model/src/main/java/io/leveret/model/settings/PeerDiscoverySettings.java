@@ -99,7 +99,7 @@ final class PeerDiscoverySettings {
     private List<String> joinListed(String localNode, Map<String, String> vars) {
         String message = NODES_KEY_PREFIX + "*: this node, " + localNode + ", is not in the list";
         if (nodes.stream().anyMatch(node -> withoutDomain(node).equals(withoutDomain(localNode)))) {
-            // This node is probably meant to be in the list, and would wait for itself.
+            // The names differ only in the domain, so this is probably a mistake and the node would wait for itself.
             report.errors()
                     .add(message + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
         } else {
@@ -143,7 +143,7 @@ final class PeerDiscoverySettings {
                 .mapToObj(ordinal -> pod.group(1) + ordinal + pod.group(3))
                 .toList();
         if (!size.isEmpty()) {
-            // A pod added by scaling up has an ordinal beyond the configured size.
+            // Include the local node, because a pod added by scaling up has an ordinal beyond the configured size.
             return Stream.concat(pods.stream(), Stream.of(localNode)).distinct().toList();
         }
         if (!pods.isEmpty()) {

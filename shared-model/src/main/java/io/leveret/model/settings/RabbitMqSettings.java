@@ -147,7 +147,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return new RabbitMqSettings(Map.copyOf(vars), report.lines());
     }
 
-    /** Downgrades errors to warnings for backends that are not in the chain, since their keys have no effect. */
+    /** Downgrades configuration errors to warnings for auth backends that {@code auth_backends} does not list. */
     private static void warnUnusedBackends(SettingMap settings, Map<String, String> vars, SettingsReport report) {
         String chain = vars.getOrDefault(AuthChain.CHAIN_VARIABLE, "")
                 .replace("cache", "cache " + vars.getOrDefault(AuthChain.CACHED_BACKEND_VARIABLE, ""));
@@ -156,7 +156,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 report.ignoreSection("auth_" + backend, "no effect, because auth_backends does not name " + backend);
             }
         }
-        // Single sign-on replaces the password form, so without the oauth2 backend nobody could log in.
+        // Single sign-on replaces the password form, so disable it if there is no oauth2 backend to log in with.
         if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")
                 && vars.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the environment variables of RabbitMQ and its container images. Most of them override the files. */
+/** Reads the environment variables of RabbitMQ and its Docker images. Most override the configuration files. */
 final class RabbitMqVariableReader {
     private static final String PREFIX = "RABBITMQ_";
     private static final String FILE_SUFFIX = "_FILE";
@@ -32,7 +32,10 @@ final class RabbitMqVariableReader {
         this.report = report;
     }
 
-    /** Reads all variables. {@code RABBITMQ_DEFAULT_*} overrides the short names, which client apps use too. */
+    /**
+     * Reads all variables. {@code RABBITMQ_DEFAULT_USER} etc. override {@code RABBITMQ_USERNAME} etc., because client
+     * applications also set the latter.
+     */
     void read() {
         env.keySet().stream()
                 .sorted(Comparator.comparing((String name) -> name.startsWith(PREFIX + "DEFAULT_"))
@@ -77,7 +80,7 @@ final class RabbitMqVariableReader {
         Setting setting = new Setting(name, name, value);
         switch (rule.effect()) {
             case KEY -> {
-                // A relative limit also overrides an absolute one in a file.
+                // Clear any absolute limit from a config file, which would otherwise override a relative limit.
                 settings.clear(
                         rule.detail().replace(".relative", ".absolute"),
                         other -> !other.location().startsWith(PREFIX));
@@ -116,7 +119,7 @@ final class RabbitMqVariableReader {
             case "RABBITMQ_PLUGINS", "RABBITMQ_ENABLED_PLUGINS" ->
                 List.of(value.split("[,;\\s]+")).forEach(plugin -> enablePlugin(name, plugin));
             default -> {
-                // The remaining variables are read where they are used.
+                // Nothing to do: the remaining variables are read directly by the code that needs them.
             }
         }
     }
@@ -152,7 +155,7 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /** Like the container images, opens only the TLS port if a certificate is given. */
+    /** Opens only the TLS port if a certificate is given, as RabbitMQ's Docker images do. */
     private void applyTls() {
         if (firstNonBlank("RABBITMQ_SSL_CERTFILE", "RABBITMQ_SSL_CERTFILE_FILE") != null) {
             settings.clear("listeners.tcp");
@@ -165,7 +168,7 @@ final class RabbitMqVariableReader {
 
     /**
      * Makes client certificates optional by default if {@code RABBITMQ_SSL_VERIFY} is set. Of the RabbitMQ 3.13 images,
-     * only Bitnami's reads this variable, and that is its default.
+     * only Bitnami's reads this variable, and it defaults to optional certificates.
      */
     private void applyClientCertDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";

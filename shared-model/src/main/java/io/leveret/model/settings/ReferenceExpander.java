@@ -19,7 +19,7 @@ final class ReferenceExpander {
         values = new HashMap<>(env);
     }
 
-    /** Expands the settings, and adds those whose references all resolve to {@code target}. */
+    /** Expands the references in each setting and adds it to {@code target}, or reports an error if that fails. */
     static void apply(List<Setting> settings, Map<String, String> env, SettingMap target, SettingsReport report) {
         ReferenceExpander expander = new ReferenceExpander(env);
         settings.forEach(setting -> expander.values.put(setting.key(), setting.value()));

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads RabbitMQ's main configuration file, {@code conf.d} by name, and {@code advanced.config}. Later ones win. */
+/** Reads RabbitMQ's main config file, {@code conf.d/*.conf} and {@code advanced.config}. Later files win. */
 final class SettingFiles {
-    /** Variable for the directory that holds the default files. If unset, only explicitly named files are read. */
+    /** Environment variable for the default config directory. If unset, only explicitly named files are read. */
     static final String DIR_VARIABLE = "LEVERET_CONFIG_DIR";
 
     private static final int MAX_INCLUDE_DEPTH = 8;
@@ -24,7 +24,7 @@ final class SettingFiles {
     private final SettingMap settings;
     private final SettingsReport report;
 
-    /** Settings in {@code rabbitmq.conf} format that await substitution, since they may refer to later files. */
+    /** Settings whose {@code $(NAME)} references are not expanded yet, because they may refer to later files. */
     private final List<Setting> pending = new ArrayList<>();
 
     private final Set<Path> activeIncludes = new HashSet<>();
@@ -130,7 +130,7 @@ final class SettingFiles {
         }
     }
 
-    /** Reads a file, detecting the classic format from its content rather than its name. */
+    /** Reads a config file. The format (Erlang terms or key-value) is detected from the content, not the name. */
     private void readFile(Path file) {
         String text = SettingsText.read(file, report);
         String name = String.valueOf(file.getFileName());

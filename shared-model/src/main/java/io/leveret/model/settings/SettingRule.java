@@ -5,7 +5,7 @@ package io.leveret.model.settings;
  * Depending on the effect, {@code detail} is a Leveret variable or an explanation.
  */
 record SettingRule(String key, String type, Effect effect, String detail) {
-    /** How a setting is handled. The headers of the catalogue resources describe each value. */
+    /** How a setting is handled. The values are described at the top of catalogue.txt and variables.txt. */
     enum Effect {
         SET,
         ADD,

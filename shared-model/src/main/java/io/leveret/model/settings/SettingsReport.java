@@ -50,7 +50,7 @@ final class SettingsReport {
         clusterTlsSetting = setting;
     }
 
-    /** Reports an error if inter-node traffic that RabbitMQ encrypted would silently become plain text. */
+    /** Reports an error if RabbitMQ's settings request inter-node TLS but Leveret would silently use plain text. */
     void checkClusterTls(Map<String, String> vars) {
         if (clusterTlsSetting != null && !vars.containsKey("LEVERET_TLS_CLUSTER")) {
             addError(

@@ -34,7 +34,7 @@ final class SettingsText {
                 .replaceAll("\r\n?", "\n");
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            // Comments may have any encoding.
+            // Strip comments before checking the encoding, because invalid bytes in a comment are harmless.
             String line = lines.get(i).replaceFirst("(?s)(^|\\s)[#%].*", "");
             if (line.contains("\uFFFD") || line.contains("\0")) {
                 report.errors()

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Translates RabbitMQ settings into Leveret variables according to the catalogue. */
+/** Translates RabbitMQ settings into Leveret variables, using the rules in the {@link Catalogue}. */
 final class SettingsTranslator {
     private static final String NONE = "none";
     private static final String UNLIMITED = "infinity";
@@ -63,14 +63,14 @@ final class SettingsTranslator {
         }
     }
 
-    /** Returns whether a setting is not in the catalogue. For STOMP, it lists only the {@code rabbitmq.conf} keys. */
+    /** Returns whether the setting's section is unknown to the catalogue. STOMP settings are checked by full key. */
     private boolean isUncatalogued(Setting setting) {
         return setting.key().matches("(web_)?stomp\\..*")
                 ? catalogue.find(setting.key(), setting.value()) == null
                 : !catalogue.hasSection(setting.key());
     }
 
-    /** Ignores an unknown key in a classic file, where RabbitMQ accepts any key and users tune its internals. */
+    /** Ignores an unknown key in an Erlang-format file, where RabbitMQ accepts any key for tuning its internals. */
     private void ignoreUnknown(Setting setting) {
         String similar = catalogue.findSimilar(setting.key());
         if (similar == null) {

@@ -14,7 +14,7 @@ final class StateDirectory {
     private static final String DATA_VARIABLE = "LEVERET_DATA";
     private static final String NODE_NAME_VARIABLE = "LEVERET_NODE_NAME";
 
-    /** Matches a node name from docker-compose.yml, which release 0.1.0 spelled rabbit1@node1. */
+    /** Matches the docker-compose.yml node names, such as rabbit@node1, which was rabbit1@node1 in release 0.1.0. */
     private static final Pattern COMPOSE_NODE = Pattern.compile("(?<![^,\\s])rabbit@node([123])(?![^=,\\s])");
 
     private StateDirectory() {}
@@ -52,9 +52,9 @@ final class StateDirectory {
                 .toString();
     }
 
-    /** Selects the data directory. A release 0.1.0 volume is itself the data directory, and its node keeps its name. */
+    /** Selects the data directory. A volume from release 0.1.0 is used in place, along with its old node name. */
     private static void resolveDataDir(String dir, Map<String, String> vars, SettingsReport report) {
-        // Add a suffix, because RabbitMQ may have left its own data under the plain name.
+        // Add a suffix, because the directory named after the node may still contain RabbitMQ's data.
         String defaultDir = nodePath(dir, vars) + "-leveret";
         vars.put(DATA_VARIABLE, defaultDir);
         if (!hasData(dir)) {

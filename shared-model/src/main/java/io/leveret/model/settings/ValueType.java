@@ -38,7 +38,7 @@ final class ValueType {
 
     private ValueType() {}
 
-    /** Converts a value to Leveret's format, or throws an {@link IllegalArgumentException} that omits the key. */
+    /** Converts a value to Leveret's format. Throws {@link IllegalArgumentException}; the caller adds the key. */
     static String convert(String type, String value) {
         if (type.startsWith("{")) {
             List<String> allowed = List.of(type.substring(1, type.length() - 1).split(","));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@code default_users}. Each entry has a name, keys and a vhost pattern. Deterministic. Thread-safe once parsed.
  */
 public final class VhostDefaults {
-    /** The variable that holds these settings, as lines in {@code rabbitmq.conf} format. */
+    /** The environment variable that holds the vhost defaults, as lines in {@code rabbitmq.conf} format. */
     public static final String VARIABLE = "LEVERET_VHOST_DEFAULTS";
 
     private static final String POLICIES = "default_policies.operator";
@@ -75,7 +75,7 @@ public final class VhostDefaults {
 
     VhostDefaults() {}
 
-    /** @throws IllegalArgumentException naming the first invalid setting */
+    /** Parses {@code key = value} lines. Throws {@link IllegalArgumentException} naming the first invalid one. */
     public static VhostDefaults parse(String lines) {
         VhostDefaults defaults = new VhostDefaults();
         lines.lines().filter(line -> !line.isBlank()).forEach(line -> {
@@ -92,7 +92,7 @@ public final class VhostDefaults {
         return defaults;
     }
 
-    /** @throws IllegalArgumentException if the setting is invalid; the caller adds the key to the message */
+    /** Adds one setting. Throws {@link IllegalArgumentException} if invalid; the caller adds the key to the message. */
     void put(String key, String value) {
         String kind = ATTRIBUTES_BY_KIND.keySet().stream()
                 .filter(prefix -> key.startsWith(prefix + "."))
@@ -121,7 +121,7 @@ public final class VhostDefaults {
             }
             case "ha_params" -> value.matches("[0-9]+") ? parseNumber(value) : splitList(value);
             case "expires", "message_ttl" -> value.matches("[0-9]+") ? parseNumber(value) : parseDuration(value);
-            // Unlike the memory and disk limits, these interpret MB as 2^20 bytes.
+            // These two settings treat MB as 2^20 bytes, unlike the memory and disk limits.
             case "max_length_bytes", "max_in_memory_bytes" ->
                 ByteSize.parse(value.replaceFirst("(?i)([kmg])b$", "$1i"))
                         .orElseThrow(() -> new IllegalArgumentException("'" + value + "' is not a size such as 512MB"));

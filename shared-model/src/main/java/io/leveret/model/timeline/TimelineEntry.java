@@ -6,10 +6,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A requested change or a cluster event. See docs/operating/timeline.md. Nodes store its JSON form.
+ * An entry in the cluster's audit log: a change or an event. Stored as JSON. See docs/operating/timeline.md.
  *
- * @param id a UUID, identical on every node and admin
- * @param order the sort key. It equals the time, unless that would place the entry before one that its node already had
+ * @param id a UUID, identical on every node and admin server
+ * @param order the sort key: the time, increased if necessary to sort after the recording node's earlier entries
  * @param time milliseconds since the epoch, by the clock of the recording node
  * @param topic the category. Each has its own size limit, so that a flood in one does not evict the others
  * @param queues the queues affected by an event
@@ -27,7 +27,7 @@ public record TimelineEntry(
     public static final String CLUSTER = "cluster";
     public static final String OPERATIONS = "operations";
 
-    /** Request header with the id that the admin assigned to the change. */
+    /** Request header with the entry id that the admin server has assigned to the requested change. */
     public static final String ID_HEADER = "Leveret-Change";
 
     /** Request header that carries {@link Author#via}. */
@@ -50,18 +50,18 @@ public record TimelineEntry(
     }
 
     /**
-     * The originator of an entry. {@code user} is empty for the cluster itself. {@code node} recorded the entry, and is
-     * empty for a row that exists only in an admin.
+     * The originator of an entry. {@code user} is empty for cluster events. {@code node} is the node that recorded the
+     * entry, or empty if the entry exists only in an admin server's history.
      */
     public record Author(String user, String via, String node) {
         public static final String PAGE = "page";
         public static final String API = "api";
         public static final String CLI = "cli";
 
-        /** An admin of release 1.0.0, which does not distinguish its pages from its API. */
+        /** Sent by an admin server of release 1.0.0, which does not distinguish UI from API requests. */
         public static final String ADMIN = "admin";
 
-        /** A node. A request with this value was forwarded by another node, which records it itself. */
+        /** Marks a request forwarded by another node. The forwarding node records the timeline entry. */
         public static final String NODE = "node";
 
         public Author {
@@ -92,9 +92,9 @@ public record TimelineEntry(
     /**
      * The outcome of an action.
      *
-     * @param outcome "done", "refused" or "unknown". A row that exists only in an admin may also be "started" or
-     *     "unavailable"
-     * @param before the object as JSON; null if it did not exist, or if the action has no such state
+     * @param outcome "done", "refused" or "unknown". An entry that only an admin server has recorded may also be
+     *     "started" or "unavailable"
+     * @param before the object before the action, as JSON; null if it did not exist, or if the action has no such state
      */
     public record Result(
             String outcome,
@@ -105,7 +105,7 @@ public record TimelineEntry(
         public static final String REFUSED = "refused";
         public static final String UNKNOWN = "unknown";
 
-        /** Placeholder for an object that may have existed but was not stored. Undo must not treat it as absent. */
+        /** Placeholder for an object state that was not recorded. Undo must not assume that the object was absent. */
         public static final String NOT_STORED = "{\"state\":\"(too large or unreadable, not stored)\"}";
 
         private static final int MAX_REASON_CHARS = 2_000;

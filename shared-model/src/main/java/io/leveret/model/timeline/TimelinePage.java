@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A page of entries in the order in which one node received them, for clients that keep a copy. {@code cluster} is the
- * cluster's id. The cursor {@code next} is valid only for the same process; any other starts from the beginning.
+ * A page of timeline entries in the order in which one node received them. {@code cluster} is the cluster's id. The
+ * cursor {@code next} is valid only for that node process; any other process returns its first page instead.
  */
 public record TimelinePage(
         String cluster,

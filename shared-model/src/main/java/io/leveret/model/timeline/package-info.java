@@ -1,4 +1,4 @@
-/** The entries of the cluster timeline, as exchanged between nodes, admins and the CLI. */
+/** The entries of the cluster timeline (an audit log), as exchanged between nodes, admin servers and the CLI. */
 @NullMarked
 package io.leveret.model.timeline;
 

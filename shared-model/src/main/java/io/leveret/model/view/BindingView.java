@@ -39,7 +39,7 @@ public record BindingView(
         return encode(routingKey) + HASH_SEPARATOR + hash(arguments);
     }
 
-    /** Returns whether a decoded path segment is this binding's key, in which the routing key may be unencoded. */
+    /** Returns whether a URL path segment identifies this binding. Accepts an encoded or unencoded routing key. */
     public boolean isNamedBy(String segment) {
         if (segment.equals(propertiesKey) || (arguments.isEmpty() && segment.equals(routingKey))) {
             return true;

@@ -1,8 +1,8 @@
 package io.leveret.model.view;
 
-/** Two running nodes that cannot reach each other, in one or both directions. Their order has no meaning. */
+/** Two running nodes that cannot reach each other, in one or both directions. The pair is unordered. */
 public record BrokenLink(String node, String peer, String cause) {
-    /** The cause reported when no port has been probed. */
+    /** The generic cause, reported when no port probe has identified a more specific one. */
     public static final String LINK_DOWN = "their link is down, or keeps breaking";
 
     public static final String ADVICE =

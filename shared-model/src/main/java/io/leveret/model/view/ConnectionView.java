@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * A client connection. Its statistics are briefly absent after it opens.
  *
  * @param state {@code starting}, {@code running}, {@code blocking}, {@code blocked}, {@code flow} or {@code closing}
- * @param tlsProtocol such as {@code tlsv1.3}; this and the next three are empty without TLS
- * @param peerSubject the client certificate's subject; this and the next two are empty without TLS, and null without a
- *     certificate
+ * @param tlsProtocol such as {@code tlsv1.3}; like the other TLS fields, empty without TLS
+ * @param peerSubject the client certificate's subject; like the issuer and validity, empty without TLS, and null
+ *     without a certificate
  * @param connectedAt milliseconds since the epoch
  * @param timeout the negotiated heartbeat, in seconds
- * @param publishMemory the bytes of the node's in-transit message memory held by its publishes and transactions
- * @param publishState why it holds or is waiting for that memory, such as {@code receiving_body}
+ * @param publishMemory the bytes of message memory held by this connection's pending publishes and transactions
+ * @param publishState why the connection holds or is waiting for that memory, such as {@code receiving_body}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConnectionView(

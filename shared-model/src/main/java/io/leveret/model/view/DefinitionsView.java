@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Exported definitions. A vhost's export omits users, vhosts, permissions, global parameters and vhost fields. */
+/** Exported definitions. A single-vhost export omits users, vhosts, permissions, global parameters and vhost names. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DefinitionsView(
         @JsonProperty("rabbit_version") String rabbitVersion,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param id 8 hexadecimal digits
  * @param status {@code starting}, {@code running}, or {@code error} after a failure
  * @param error why the link is not running
- * @param uri without a password; empty if the link cannot be planned
+ * @param uri without a password; empty if the link's definition is unusable
  * @param timestamp when the status last changed, in UTC
  * @param isIdle Leveret extension: no consumer of the queue is waiting for messages, so the link pulls none
  * @param moved Leveret extension: the number of messages that this node has moved
@@ -42,7 +42,7 @@ public record FederationLinkView(
         @JsonProperty("messages_moved") @Nullable Long moved,
         @JsonProperty("last_moved_at") @Nullable String movedAt) {
 
-    /** Emulates the channel from which Telegraf reads a link's throughput. Both counters report the moved messages. */
+    /** Emulates RabbitMQ's {@code local_channel}, where Telegraf reads throughput. Both counters are {@code moved}. */
     @JsonAnyGetter
     Map<String, Object> localChannel() {
         return moved == null

@@ -21,7 +21,7 @@ public record ImportReport(
         Map<String, Integer> counts,
         List<ImportedObject> objects,
         int omitted) {
-    /** Maximum number of objects listed per result, so that the notes of one result cannot crowd out another's. */
+    /** Maximum number of objects listed per result type, so that one type cannot crowd out the others. */
     private static final int MAX_LISTED = 1_000;
 
     /** Builds the report from the results of all objects in a file. */

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/** Login attempts on a node over {@code amqp091} or {@code http}. Rows by protocol have no address or user. */
+/** Login attempt counters of a node, for {@code amqp091} or {@code http}. Protocol totals have no address or user. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LoginAttemptsView(
         @JsonProperty("remote_address") @Nullable String address,

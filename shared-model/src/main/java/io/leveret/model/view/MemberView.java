@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param control the address of its control API, as host:port
  * @param role {@code data} or {@code witness}
  * @param raft {@code leader}, {@code voter} or {@code learner}
- * @param boot increases each time its broker starts
+ * @param boot a counter that increases each time the node's broker starts
  * @param state the process state, or {@code unreachable}, or {@code foreign} if it now belongs to another cluster
  * @param waitsFor the conditions that the node is waiting for, each phrased to follow "It waits for"
  */
@@ -31,7 +31,7 @@ public record MemberView(
         return new MemberView(name, control, role, raft, newVersion, boot, newState, isDrained, newWaits, setAside);
     }
 
-    /** Returns a copy with the given summary of set-aside messages. */
+    /** Returns a copy with the given summary of the node's set-aside (quarantined) messages. */
     public MemberView with(@Nullable SetAsideSummary summary) {
         return new MemberView(name, control, role, raft, version, boot, state, isDrained, waitsFor, summary);
     }

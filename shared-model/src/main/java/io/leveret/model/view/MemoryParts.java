@@ -32,7 +32,7 @@ public final class MemoryParts {
 
     private MemoryParts() {}
 
-    /** Returns the measured categories plus 0 for all others, so that the sum is unchanged. */
+    /** Returns the measured memory categories, plus a zero for each unmeasured one that monitoring tools expect. */
     public static Map<String, Object> completed(Map<String, Object> measured) {
         Map<String, Object> breakdown = new LinkedHashMap<>(measured);
         UNMEASURED.forEach(category -> breakdown.putIfAbsent(category, 0));

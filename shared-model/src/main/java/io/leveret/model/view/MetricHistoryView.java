@@ -24,9 +24,9 @@ public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
     }
 
     /**
-     * Merges the responses of two nodes to the same query. Exchange values are summed, because each node counts its own
-     * publishes. Other objects live on one node at a time and take the maximum, because two nodes report the interval
-     * in which a queue moved.
+     * Merges two nodes' responses to the same query. Exchange metrics are summed, because each node counts its own
+     * publishes. Other objects exist on one node at a time, so the maximum is used, which avoids double counting the
+     * interval in which a queue moved.
      */
     public MetricHistoryView with(MetricHistoryView other, Kind kind) {
         Map<String, List<@Nullable Double>> merged = new LinkedHashMap<>(figures);

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a migration step, or of its dry run.
  *
- * @param messages the number queued in the other cluster; null for a definitions file, or if its statistics are off
+ * @param messages the number of messages in the other cluster; null for a definitions file, or if its statistics are
+ *     off
  * @param bytes the total size of their bodies
  * @param diskFree the fewest free bytes on any node of this cluster; each replica of a queue needs its own space
  * @param test the outcome of the test message; null if none was sent
- * @param empty true if a finish has verified that the old cluster is empty. Release 0.3.0 does not verify this
- * @param left after a forced finish, what may remain in the old cluster
+ * @param empty true if the finish step verified that the old cluster is empty, which release 0.3.0 does not do
+ * @param left describes what may remain in the old cluster after {@code migrate finish --force}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationReport(
@@ -35,7 +36,7 @@ public record MigrationReport(
                 : (queues == 1 ? "1 queue gets" : queues + " queues get") + " another policy or fewer mirrors here.";
     }
 
-    /** After a finish, returns why the old cluster's data must be kept, or null if it is verified to be empty. */
+    /** Returns why the old cluster's data must be kept after the migration, or null if it is verified to be empty. */
     public @Nullable String doubt() {
         if (Boolean.TRUE.equals(empty)) {
             return null;

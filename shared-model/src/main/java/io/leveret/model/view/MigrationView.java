@@ -52,7 +52,7 @@ public record MigrationView(
             String state,
             @Nullable String reason) {}
 
-    /** A client that is still connected. {@code name} is its connection name, or else its program. */
+    /** A client still connected to the cluster being left. {@code name} is its connection name or program name. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record RemainingClient(@Nullable String name, String address, String user, String vhost, String protocol) {}
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a message move that {@code node} performs.
+ * The progress of an operation that moves messages out of a queue. It runs on {@code node}.
  *
  * @param reason why the move is waiting, has failed, or has ended early
  * @param total the number of messages to move, as counted at the start

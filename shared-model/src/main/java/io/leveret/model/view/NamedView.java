@@ -1,4 +1,4 @@
 package io.leveret.model.view;
 
-/** An object that has only a name, such as the response with the cluster name. */
+/** A response that consists only of a name, such as the cluster name. */
 public record NamedView(String name) {}

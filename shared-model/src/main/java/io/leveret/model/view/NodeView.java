@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the cluster, running or not. The fields from {@code role} to {@code mirrors}, and {@code setAside}, are
- * Leveret extensions. The role and the set-aside summary are null if unknown, and the zone is null if it has none.
+ * Leveret extensions. {@code role} and {@code setAside} are null if unknown, and {@code zone} if none is set.
  *
  * @param type always {@code disc}
  * @param partitions running nodes that this node cannot reach

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parameter of a vhost, such as a shovel's definition. It runs with the permissions of {@code author}, which is
- * present only in exports, and which RabbitMQ's import ignores.
+ * A runtime parameter of a vhost, such as a shovel definition. {@code author} is the user whose permissions the shovel
+ * runs with. That field is present only in definition exports, and RabbitMQ ignores it on import.
  */
 public record ParameterView(
         Object value,
@@ -23,6 +23,9 @@ public record ParameterView(
         this(value, vhost, component, name, author, null);
     }
 
-    /** An author from an external backend. {@code author} then holds a value that matches no user in older releases. */
+    /**
+     * A parameter's author from an external authentication backend. If present, {@code author} holds a placeholder that
+     * matches no user, so that older releases do not mistake it for an internal user.
+     */
     public record ExternalAuthor(String name, String backend, List<String> tags, List<String> scopes) {}
 }

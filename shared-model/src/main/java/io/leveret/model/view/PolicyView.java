@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A policy or an operator policy. {@code error}, a Leveret extension, is set if it does not apply as intended. */
+/** A policy or operator policy. {@code error} (a Leveret extension) explains why a policy is not working. */
 public record PolicyView(
         String vhost,
         String name,

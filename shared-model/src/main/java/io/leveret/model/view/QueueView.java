@@ -69,7 +69,7 @@ public record QueueView(
         @Nullable ReplicationView replication)
         implements Named {
 
-    /** Returns the quorum queue fields. They are derived, so the admin can also show them for older nodes. */
+    /** Returns RabbitMQ's quorum queue fields. They are derived from the replicas, so they work for older nodes too. */
     @JsonAnyGetter
     Map<String, Object> quorumFields() {
         Map<String, Object> fields = new LinkedHashMap<>();

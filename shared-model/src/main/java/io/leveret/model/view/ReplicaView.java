@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param state a {@link State}. "down" means that its node is not running, and "broken" that the replica has failed
  * @param isInSync whether confirms wait for this replica
  * @param isRunning whether the node is running
- * @param behind the number of messages it lacks, estimated for the leader of an incomplete queue; absent if unknown
+ * @param behind the number of messages that the replica lacks (an estimate for a leader); absent if unknown
  * @param sync the progress of a running or paused synchronisation; absent if there is none
  * @param downSince when the node went down, in milliseconds since the epoch; absent while it is running
  * @param reason why it is broken, paused or lagging, or which messages it lost to disk corruption; absent otherwise

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isLeaderOpen whether the leader has loaded its messages and serves clients
  * @param abandoned the number of replicas that may have messages which the leader lacks
- * @param messagesOn the absent nodes that hold abandoned replicas; if there are any, the queue is incomplete
- * @param safety the node's verdict; absent before release 1.1.0
+ * @param messagesOn the offline nodes with such replicas; if there are any, the queue may be missing messages
+ * @param safety how safe the queue is against the loss of a node; absent before release 1.1.0
  * @param replicas all replicas, leader first
  */
 public record ReplicationView(

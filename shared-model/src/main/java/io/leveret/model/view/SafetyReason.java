@@ -3,19 +3,19 @@ package io.leveret.model.view;
 import java.util.Locale;
 
 /**
- * The reason for a queue's verdict, ordered from worst to best. Queues with the same reason need the same remedy. Nodes
- * derive the reason from the metadata and the state of their links, except where the admin determines it.
+ * The reason for a queue's safety rating ({@link Verdict}), ordered from worst to best. Each reason has its own remedy.
+ * Nodes derive it from the cluster metadata and their connectivity, but a few are set by the admin server.
  */
 public enum SafetyReason {
     NO_LEADER(Verdict.DOWN),
     LEADER_BROKEN(Verdict.DOWN),
     NO_MAJORITY(Verdict.PAUSED),
-    /** The leader's node is paused. Determined by the admin. */
+    /** The node of the queue's leader is paused. Set by the admin server. */
     LEADER_PAUSED(Verdict.PAUSED),
     TOO_FEW_IN_SYNC(Verdict.BLOCKED),
-    /** A resource alarm blocks publishers. Determined by the admin. */
+    /** A resource alarm blocks publishers. Set by the admin server. */
     ALARM(Verdict.BLOCKED),
-    /** The leader's link to another data node is broken, so the clients of that node cannot use the queue. */
+    /** The queue's leader is unreachable from another broker node, so that node's clients cannot use the queue. */
     LEADER_UNREACHABLE(Verdict.BLOCKED),
     MESSAGES_AWAY(Verdict.INCOMPLETE),
     MIRRORS_AWAY(Verdict.AT_RISK),
@@ -36,7 +36,7 @@ public enum SafetyReason {
     NO_POLICY(Verdict.ONE_COPY),
     NO_MIRROR(Verdict.ONE_COPY),
     ONE_NODE(Verdict.ONE_COPY),
-    /** No verdict that this release supports was reported. Determined by the admin. */
+    /** The node reported no reason, or one that this release does not recognise. Set by the admin server. */
     NOT_REPORTED(Verdict.UNKNOWN),
     /** A node without a mirror of the queue is not responding, but is not yet recorded as down. */
     NODE_SILENT(Verdict.UNKNOWN),

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * A queue's {@link Verdict} and {@link SafetyReason}, as strings so that later releases can add new values.
  *
- * @param ifLost the {@link Effect}, if any, of losing each running node, provided that a majority remains
- * @param needsSync whether a mirror will lack the backlog until an operator synchronises it
+ * @param ifLost by node name, the {@link Effect} (if any) of losing that node, assuming that a majority remains
+ * @param needsSync whether a mirror will lack the queue's older messages until an operator synchronises it
  */
 public record SafetyView(
         String verdict,

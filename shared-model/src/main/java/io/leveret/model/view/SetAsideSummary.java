@@ -2,7 +2,7 @@ package io.leveret.model.view;
 
 import java.util.List;
 
-/** A summary of the messages that one node has set aside, with at most {@link #NAMED_MAX} of the oldest entries. */
+/** A summary of a node's set-aside (quarantined) messages, listing the oldest {@link #NAMED_MAX} entries. */
 public record SetAsideSummary(int queues, long messages, List<SetAsideView> first) {
     public static final int NAMED_MAX = 10;
 

@@ -3,7 +3,7 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/** One queue's set-aside messages. Vhost and name are null if unknown, and {@code since} is an ISO 8601 time. */
+/** A queue's set-aside (quarantined) messages. Vhost and name are null if unknown; {@code since} is in ISO 8601. */
 public record SetAsideView(
         String id,
         @Nullable String vhost,

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param queues only in the response for a single passive vhost
  * @param followers the passive clusters that are or were recently in contact; null if the vhost is passive
  * @param warning set if the vhost is also active in the other cluster
- * @param setAside the number of messages that the link has set aside on running nodes; null if none
- * @param promoted true if the vhost became active by a promotion rather than a switchover; otherwise null
+ * @param setAside the number of messages that replication has set aside (quarantined) on running nodes; null if none
+ * @param promoted true if the vhost became active by a failover rather than a planned switchover; otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StandbyView(
@@ -37,7 +37,7 @@ public record StandbyView(
     }
 
     /**
-     * The replication link.
+     * The connection over which the passive cluster replicates from the active one.
      *
      * @param node the node that runs the link; null if no node reports it
      * @param state {@code starting} until the copy is complete, {@code running}, or {@code terminated} while it is
@@ -97,7 +97,7 @@ public record StandbyView(
         return new StandbyView(vhost, role, source, link, queues, newFollowers, newWarning, setAside, promoted);
     }
 
-    /** Returns a copy with the set-aside count, which also becomes the link's reason unless it has one. */
+    /** Returns a copy with the number of set-aside messages, which is also shown via {@link #withNotice}. */
     public StandbyView withSetAside(long messages) {
         return messages == 0
                 ? this
@@ -105,7 +105,7 @@ public record StandbyView(
                         .withNotice(messages + (messages == 1 ? " message is" : " messages are") + " set aside");
     }
 
-    /** Returns a copy with the notice as the link's reason, unless the link already has one. */
+    /** Returns a copy with {@code notice} in the replication link's {@code reason} field, unless that is set. */
     public StandbyView withNotice(String notice) {
         Link newLink = link == null || link.reason != null
                 ? link

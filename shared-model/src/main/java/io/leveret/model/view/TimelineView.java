@@ -27,7 +27,7 @@ public record TimelineView(
     /** Maximum number of entries in a response. */
     public static final int LAST_MAX = 1_000;
 
-    /** Converts an entry. {@code before} and {@code after} are the parsed JSON of the entry's object states. */
+    /** Creates the view of an entry. {@code before} and {@code after} are the changed object's parsed JSON states. */
     public static TimelineView of(TimelineEntry entry, @Nullable Object before, @Nullable Object after) {
         String reason = entry.result().reason();
         return new TimelineView(

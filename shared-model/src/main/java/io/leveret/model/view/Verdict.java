@@ -10,13 +10,13 @@ public enum Verdict {
     PAUSED,
     /** The queue delivers messages, but currently confirms no publishes. */
     BLOCKED,
-    /** The queue works, but older messages may be only on an absent node. */
+    /** The queue is available, but some older messages may exist only on a node that is offline. */
     INCOMPLETE,
     /** The queue has mirrors, but the loss of a node or a zone would lose messages or make it unavailable. */
     AT_RISK,
     /** The queue has no mirror. */
     ONE_COPY,
-    /** The responding node runs an older release that reports no verdict. */
+    /** The queue's safety is unknown, for example because the node runs an older release that does not report it. */
     UNKNOWN,
     /** The queue does not outlive its client, so it needs no mirror. */
     TEMPORARY,

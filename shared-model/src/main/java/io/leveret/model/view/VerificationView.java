@@ -19,10 +19,10 @@ public record VerificationView(
         @Nullable Queue current,
         @JsonProperty("queues_total") int total,
         @Nullable String cursor) {
-    /** Each message that stayed in the queue during the comparison is the same in both clusters. */
+    /** All messages that remained queued throughout the comparison are identical in both clusters. */
     public static final String EQUAL = "equal";
 
-    /** No message stayed long enough to be compared. */
+    /** No message remained in the queue long enough to be compared. */
     public static final String EMPTY = "empty";
 
     /** Neither cluster has the queue any more. */
@@ -34,7 +34,7 @@ public record VerificationView(
     /** The clusters differ, and replication has not caught up. */
     public static final String BEHIND = "behind";
 
-    /** Not all messages could be read. */
+    /** The comparison is incomplete, because some messages could not be read. */
     public static final String UNVERIFIED = "unverified";
 
     /**

@@ -32,7 +32,7 @@ public record VhostView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats)
         implements Named {
 
-    /** Duplicates three fields for clients that expect them in {@code metadata}. The type is absent unless set. */
+    /** Repeats vhost fields for clients that expect them under {@code metadata}. The queue type is absent if unset. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Metadata(
             String description,

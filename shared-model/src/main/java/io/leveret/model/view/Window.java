@@ -20,7 +20,7 @@ public record Window(int ageSeconds, int everySeconds) {
         return ageSeconds / everySeconds + 1;
     }
 
-    /** The groups of metrics that have separate window parameters in the HTTP API. */
+    /** The groups of metrics for which the HTTP API has separate sample age and interval parameters. */
     public enum Figures {
         /** Queue lengths. */
         LENGTHS("lengths"),
@@ -46,7 +46,7 @@ public record Window(int ageSeconds, int everySeconds) {
         }
     }
 
-    /** Parses the window, or throws {@link IllegalArgumentException}. Returns null if either parameter is absent. */
+    /** Parses the sample age and interval. Null if either is absent; {@link IllegalArgumentException} if invalid. */
     public static @Nullable Window in(Map<String, String> query, Figures group) {
         String age = query.get(group.age());
         String interval = query.get(group.interval());

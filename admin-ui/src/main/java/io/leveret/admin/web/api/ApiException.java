@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Thrown when the admin itself, rather than a node, rejects an HTTP API request. */
+/** Thrown when an HTTP API request is rejected in this process, rather than by a broker node. */
 public final class ApiException extends RuntimeException {
     private final int status;
     private final String error;
     private final transient Object reason;
     private final transient Map<String, String> headers = new LinkedHashMap<>();
 
-    /** @param reason a message, or a list of terms where RabbitMQ responds with a list */
+    /** Creates an error. {@code reason} is a message, or a list for errors that RabbitMQ reports as a list. */
     public ApiException(int status, String error, Object reason) {
         super(reason.toString());
         this.status = status;

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Rejects cross-site changes, because a browser adds a cached API password even to forms submitted by other sites.
- * Browsers report a request's origin in headers. Programs such as curl do not, and are always accepted.
+ * Protects the HTTP API against CSRF, because browsers add cached Basic credentials even to forms from other sites.
+ * Relies on the origin headers that browsers send. Clients without them, such as curl, are always accepted.
  */
 final class CrossSiteGuard {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -21,7 +21,7 @@ final class CrossSiteGuard {
         }
     }
 
-    /** Older browsers, and all browsers on plain HTTP, send only the Origin header. */
+    /** Checks Sec-Fetch-Site, or else Origin, which is all that browsers send if they are old or use plain HTTP. */
     private static boolean isCrossSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null) {

@@ -15,7 +15,7 @@ import tools.jackson.databind.util.RawValue;
 
 /** A request body, parsed by {@link LenientJson}. The error messages match RabbitMQ's. */
 public final class JsonBody {
-    /** Limits the parsed body to about 100 MB. */
+    /** Maximum number of JSON values in a body, which limits the memory for parsing to about 100 MB. */
     private static final int MAX_VALUES = 1_000_000;
 
     private final Map<String, Object> fields;
@@ -60,7 +60,7 @@ public final class JsonBody {
         return new JsonBody(fields);
     }
 
-    /** Rejects missing or null keys. Scripts often send null after a failed lookup, which must not be stored. */
+    /** Rejects the body if a key is missing or null. Scripts often send null by mistake after a failed lookup. */
     public JsonBody require(String... keys) {
         List<String> missing = new ArrayList<>();
         for (String key : keys) {

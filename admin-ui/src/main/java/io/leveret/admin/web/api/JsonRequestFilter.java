@@ -20,16 +20,16 @@ import org.springframework.http.MediaType;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Treats every HTTP API request body as JSON, except multipart uploads of definitions. {@code curl -d} declares a form,
- * and Spring would corrupt the body by rebuilding it from the decoded parameters.
+ * Treats every HTTP API request body as JSON, except multipart uploads of definitions. {@code curl -d} sends the
+ * content type of a form, and Spring would corrupt such a body by rebuilding it from the decoded parameters.
  *
- * <p>Bound: {@value #MAX_BODY_BYTES} bytes per body, or {@value #MAX_DEFINITIONS_BYTES} for definitions. Only handlers
- * read bodies, so a request is authenticated before it reserves memory from {@link RequestBodyLimiter}.
+ * <p>A body is limited to {@value #MAX_BODY_BYTES} bytes, or {@value #MAX_DEFINITIONS_BYTES} for definitions. Only
+ * handlers read bodies, so a request is authenticated before it reserves memory from {@link RequestBodyLimiter}.
  */
 public final class JsonRequestFilter extends OncePerRequestFilter {
     static final int MAX_BODY_BYTES = 20 << 20;
 
-    /** About 300,000 bindings. Uploaded files have the same limit. */
+    /** Maximum size of a definitions import, as a body or an uploaded file. Enough for about 300,000 bindings. */
     static final int MAX_DEFINITIONS_BYTES = 40 << 20;
 
     private static final String MULTIPART = MediaType.MULTIPART_FORM_DATA_VALUE;
@@ -58,7 +58,7 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
             throws ServletException, IOException {
         boolean isUpload = isUpload(request);
         if (!isUpload) {
-            // Once the stream has been obtained, Tomcat no longer parses the body as a form on parameter access.
+            // Open the input stream now, so that Tomcat does not parse the body as a form when a parameter is read.
             request.getInputStream();
             if (request.getContentLengthLong() > maxBytes(request)) {
                 response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
@@ -123,7 +123,7 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
         }
     }
 
-    /** Reserves memory once the body turns out to be large, since its length may not have been declared. */
+    /** Enforces the size limit, and reserves memory as soon as the bytes read show that the body is large. */
     private static final class BoundedInputStream extends ServletInputStream {
         private final ServletInputStream body;
         private final int maxBytes;

@@ -81,7 +81,7 @@ public record ListQuery(
         return columns.isEmpty() ? view : project(Json.toTree(view), columns);
     }
 
-    /** Returns the requested list or page. To save time, only the returned rows are converted to trees. */
+    /** Filters, sorts and pages a list. To save time, rows are converted to JSON only where necessary. */
     public <T> Object apply(List<T> views) {
         if (page == 0 && sort == null && columns.isEmpty() && !isReverse) {
             return views;
@@ -100,12 +100,12 @@ public record ListQuery(
         return page == 0 ? toArray(rows) : toPage(rows, views.size(), items -> items);
     }
 
-    /** Whether the request is for a page whose content depends only on the names. */
+    /** Whether the requested page can be determined from the names alone, without loading each object's details. */
     public boolean isPageByNames() {
         return page > 0 && (sort == null || sort.equals("name"));
     }
 
-    /** Returns the page for a request that satisfies {@link #isPageByNames}, loading views only for the rows on it. */
+    /** Returns the requested page, and loads the details of its rows only. Requires {@link #isPageByNames}. */
     public <T extends Named> Object pageByNames(List<T> all, Function<List<T>, List<?>> viewLoader) {
         List<T> rows = new ArrayList<>(name.isEmpty() ? all : filterByName(all));
         if (sort != null) {

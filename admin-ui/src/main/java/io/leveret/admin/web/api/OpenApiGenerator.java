@@ -30,7 +30,7 @@ final class OpenApiGenerator {
 
     private OpenApiGenerator() {}
 
-    /** @param prefix the path before {@code /api}; may be empty */
+    /** Generates the OpenAPI document. {@code prefix} is the context path before {@code /api}, and may be empty. */
     static Map<String, Object> of(List<Operation> operations, String prefix) {
         OpenApiGenerator api = new OpenApiGenerator();
         Map<String, Map<String, Object>> paths = new LinkedHashMap<>();
@@ -117,7 +117,7 @@ final class OpenApiGenerator {
         if (!operation.method().equals("GET")) {
             responses.put("2XX", Map.of("description", "Done; 201 if the object is new"));
         }
-        // The reason is a string or a list.
+        // The error schema omits the "reason" field, which may be either a string or a list.
         responses.put(
                 "default",
                 Map.of("description", "An error, with its reason", "content", jsonContent(schemas.of("{error}"))));

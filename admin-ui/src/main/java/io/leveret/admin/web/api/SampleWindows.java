@@ -13,7 +13,7 @@ public final class SampleWindows {
         return Stream.of(Window.Figures.values()).anyMatch(group -> request.getParameter(group.age()) != null);
     }
 
-    /** Copies the request's sample parameters to the path. The node validates them. */
+    /** Adds the request's parameters for historical samples to a control API path. The node validates them. */
     public static ControlPath of(HttpServletRequest request, ControlPath path) {
         ControlPath result = path;
         for (Window.Figures group : Window.Figures.values()) {

@@ -27,7 +27,7 @@ final class SchemaGenerator {
             Double.class, Map.of("type", "number"),
             Object.class, Map.of());
 
-    /** Fields whose members the API inlines into the node object. */
+    /** Nested fields that the schema omits, because /api/nodes moves their members to the top level. */
     private static final Set<String> FLATTENED = Set.of("counters", "io_times");
 
     private final Map<String, Object> namedSchemas = new TreeMap<>();
@@ -37,7 +37,7 @@ final class SchemaGenerator {
         return namedSchemas;
     }
 
-    /** @param notation as in {@code api.txt} */
+    /** Returns the schema for a type that is written in the notation of {@code api.txt}. */
     Map<String, Object> of(String notation) {
         if (notation.startsWith("[")) {
             return Map.of("type", "array", "items", of(notation.substring(1, notation.length() - 1)));

@@ -23,7 +23,7 @@ public record Chart(
     /** The labels of the time axis. */
     public record Times(String first, String middle, String last) {}
 
-    /** The values of a line, one for each instant; NaN where there is none. */
+    /** The data for one line, with one value per timestamp. A missing value is NaN. */
     public record Series(String name, List<Double> values, String unit) {}
 
     /** Values whose unit starts with this prefix are formatted as byte sizes. */
@@ -43,13 +43,13 @@ public record Chart(
             DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long DAY_SECONDS = 86_400;
 
-    /** Shorter charts include seconds in their time labels, which could otherwise be identical. */
+    /** Charts that span less time than this show seconds in their axis labels, to keep the labels distinct. */
     private static final long SHORT_CHART_SECONDS = 120;
 
-    /** The line is broken where two samples are more than this many average intervals apart. */
+    /** A line has a gap where two samples are further apart than this multiple of the average interval. */
     private static final int GAP_FACTOR = 4;
 
-    /** Builds a chart, which has no lines if there are fewer than two instants. */
+    /** Builds a chart. It is empty if there are fewer than two timestamps. */
     public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
         double max = 0;
         for (Series item : series) {

@@ -18,15 +18,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The charts on an object's detail page, for one of the {@link #spans}. The nodes store the samples, so every admin
- * shows the same data. {@code problem} is the error message if the charts are unavailable, or else empty.
+ * The charts on an object's detail page, for one time span. The broker nodes store the samples, so all admin instances
+ * show the same data. {@code problem} is the error message if the charts are unavailable, or else empty.
  */
 public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private static final String ONE_MINUTE = "1 minute";
     private static final String TEN_MINUTES = "10 minutes";
     private static final String ONE_HOUR = "1 hour";
 
-    /** Nodes sample every five seconds, so a shorter step would add no detail. */
+    /** The time axis for each selectable span. The smallest step matches the nodes' sampling interval. */
     private static final Map<String, TimeAxis> AXES_BY_SPAN = Map.of(
             ONE_MINUTE, new TimeAxis(12, Duration.ofSeconds(5)),
             TEN_MINUTES, new TimeAxis(60, Duration.ofSeconds(10)),

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record ArgumentEditor(List<Group> groups) {
     private static final int MAX_ROWS = 100;
 
-    /** A row of buttons. */
+    /** A titled row of buttons, each of which adds a common argument to the form. */
     public record Group(String title, List<Hint> hints) {
         public Group(String title, Hint... hints) {
             this(title, List.of(hints));
@@ -22,12 +22,12 @@ public record ArgumentEditor(List<Group> groups) {
 
     /** A button that adds a row, and the help text to display below that row. */
     public record Hint(String text, DefinitionRow row, String help) {
-        /** Creates a hint that adds an empty numeric row. */
+        /** Creates a button that adds a numeric argument with an empty value. */
         public static Hint number(String text, String key, String help) {
             return new Hint(text, DefinitionRow.of(key, "", DefinitionRow.Type.NUMBER), help);
         }
 
-        /** Creates a hint that adds a row with the given value and its type. */
+        /** Creates a button that adds an argument with a preset value, whose type is inferred. */
         public static Hint of(String text, String key, Object value, String help) {
             return new Hint(text, DefinitionRow.of(key, value), help);
         }

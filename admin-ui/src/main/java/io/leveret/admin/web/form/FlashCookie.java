@@ -21,17 +21,17 @@ import org.springframework.web.servlet.FlashMapManager;
 import org.springframework.web.util.WebUtils;
 
 /**
- * Carries flash attributes across a redirect in a cookie, because the next request may reach another admin. It is
- * encrypted, as it may contain user input or a message. Values that do not fit are stored in the session.
+ * Carries flash attributes across a redirect in a cookie, because the next request may reach another instance. The
+ * cookie is encrypted, as it may contain user input or message bodies. Values that do not fit go in the session.
  */
 @Component("flashMapManager")
 final class FlashCookie implements FlashMapManager {
     private static final String NAME = "leveret-notice";
 
-    /** By default, nginx allows 4 kB for all response headers together. */
+    /** Maximum cookie length. By default, nginx allows only 4 kB for all response headers together. */
     private static final int MAX_CHARS = 2_800;
 
-    /** Much longer than a redirect takes, to allow for clock skew between admins. */
+    /** Lifetime of the cookie. Much longer than a redirect takes, to allow for clock skew between instances. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
 
     private static final String RESULT_UNAVAILABLE =

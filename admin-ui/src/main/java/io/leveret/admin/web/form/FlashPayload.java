@@ -12,12 +12,12 @@ import tools.jackson.databind.JsonNode;
  * The flash attributes that a form passes to the next page, as JSON with an expiry time. Deterministic.
  *
  * @param path the decoded path of the target page; null for any page
- * @param isWhole false if a value was too large, and was left in the session of the admin that processed the form
+ * @param isWhole false if a value was too large, and is only in the session on the instance that processed the form
  */
 record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Map<String, Value> values) {
-    /** @param type the class of the value, or of the elements of a list */
+    /** A serialized flash attribute. {@code type} is its class name or, for a list, that of the elements. */
     record Value(String type, JsonNode json) {
-        /** Returns null unless the value is a string, a Leveret record, or a list of either. */
+        /** Serializes a string, one of this project's records, or a list of either. Returns null for other types. */
         static @Nullable Value of(@Nullable Object value) {
             Object sample = value instanceof List<?> list ? (list.isEmpty() ? "" : list.get(0)) : value;
             return sample != null && isSupported(sample.getClass())
@@ -29,7 +29,7 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
             return type == String.class || (type.isRecord() && type.getName().startsWith("io.leveret."));
         }
 
-        /** Returns null if the value was written by an admin of another release and is incompatible. */
+        /** Deserializes the value. Returns null if another release wrote it in an incompatible format. */
         @Nullable
         Object deserialize() {
             try {

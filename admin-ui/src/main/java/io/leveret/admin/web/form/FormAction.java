@@ -18,7 +18,7 @@ public final class FormAction {
         runSteps(flash, completed -> action.get());
     }
 
-    /** Runs a multi-step action, which adds a message to the list after each step so that failures report progress. */
+    /** Runs a multi-step action. The action adds a message to the list per completed step, to be shown on failure. */
     public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
         List<String> completed = new ArrayList<>();
         try {

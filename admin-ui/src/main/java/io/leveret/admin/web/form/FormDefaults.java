@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 /** Adds the model attributes that the form fragments need to every page. */
 @ControllerAdvice(annotations = Page.class)
 class FormDefaults {
-    /** The default value. Spring does not call this if a redirect has supplied a submitted form. */
+    /** Supplies an empty form. Spring skips this method if a submitted form was passed as a flash attribute. */
     @ModelAttribute(SubmittedForm.ATTRIBUTE)
     SubmittedForm typed() {
         return SubmittedForm.NONE;

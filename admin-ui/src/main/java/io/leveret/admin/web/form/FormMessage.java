@@ -23,7 +23,7 @@ public final class FormMessage {
 
     private static final long MAX_PRIORITY = 255;
     private static final long MAX_EXPIRATION = 315_360_000_000L;
-    /** The end of the year 9999, in seconds. This catches the common mistake of entering milliseconds. */
+    /** The end of the year 9999 in epoch seconds. This limit catches timestamps entered in milliseconds. */
     private static final long MAX_TIMESTAMP = 253_402_300_799L;
 
     private FormMessage() {}
@@ -60,7 +60,7 @@ public final class FormMessage {
         return switch (property.name()) {
             case "priority" -> parseNumber(property, text, MAX_PRIORITY);
             case "timestamp" -> parseNumber(property, text, MAX_TIMESTAMP);
-            // AMQP carries this number as text.
+            // The AMQP expiration property is a string, although it holds a number.
             case "expiration" -> Long.toString(parseNumber(property, text, MAX_EXPIRATION));
             default -> text;
         };

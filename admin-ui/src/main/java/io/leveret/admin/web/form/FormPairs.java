@@ -55,7 +55,7 @@ public final class FormPairs {
         }
     }
 
-    /** Digits with a leading zero remain a string, because a number would drop the zero. */
+    /** Converts an unquoted value to a number or Boolean if possible. Digits with a leading zero stay a string. */
     private static Object parseValue(String text) {
         if (text.matches("0|-?[1-9][0-9]{0,17}")) {
             return Long.valueOf(text);

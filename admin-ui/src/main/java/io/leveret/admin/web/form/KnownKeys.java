@@ -19,7 +19,7 @@ public final class KnownKeys {
 
     private KnownKeys() {}
 
-    /** @param haMode the value of {@code ha-mode} in the same policy, which determines the type of {@code ha-params} */
+    /** Returns the value type of a policy key. That of {@code ha-params} depends on the policy's {@code haMode}. */
     public static Type policyKeyType(String key, String haMode) {
         return switch (key) {
             case PolicyKeys.HA_PARAMS ->

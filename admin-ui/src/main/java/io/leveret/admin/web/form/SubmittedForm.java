@@ -18,7 +18,7 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
     static final String ATTRIBUTE = "typed";
     static final SubmittedForm NONE = of("", Map.of());
 
-    /** Limits the total size of the values, which the session holds until the next page. The excess is dropped. */
+    /** Maximum total length of the fields that are preserved across a redirect. Fields beyond it are dropped. */
     private static final int MAX_RETAINED_CHARS = 200_000;
 
     public static SubmittedForm of(String name, Map<String, String> fields) {

@@ -10,7 +10,7 @@ import io.leveret.model.view.SafetyReason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the banners for alarms, paused nodes and broken links. Most pages show only their titles. */
+/** Builds the warning banners for alarms, paused nodes and network partitions. Most pages show only the titles. */
 public final class AlarmBanners {
     private static final String FORCE_BOOT_ADVICE =
             "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * A confirmation prompt for a destructive action, with one sentence per consequence. Confirming resubmits the form with
- * the field {@code confirmed}, so permissions are checked again and any admin can handle the request.
+ * the field {@code confirmed}, so permissions are checked again and any instance can handle the request.
  *
  * @param details the affected objects or values; may be empty
  * @param button a label that states the action: "Delete policy, drop 4 mirrors"

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Counts connections, channels and queues for a page's limits. Reads each list at most once. Not thread-safe. */
+/** Counts the connections, channels and queues that count against limits. Caches its queries. Not thread-safe. */
 public final class LimitUsage {
     private final BrokerQueries queries;
     private final QueueList queueList;

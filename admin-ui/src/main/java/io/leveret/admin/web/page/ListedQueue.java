@@ -12,17 +12,17 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A lightweight list entry, used to filter and sort queues before their statistics are fetched. The filter and rank are
- * computed once per group, so each queue costs little more than a name comparison.
+ * A lightweight list entry, used to filter and sort queues before their statistics are fetched. Queues with the same
+ * replication state form a group, for which the filter and the sort key are computed only once.
  *
  * @param rank the sort key of the queue's group
  * @param value the metric to sort by; 0 if the list is not sorted by a metric
  */
 public record ListedQueue(QueueSafety group, String name, boolean matchesFilter, String rank, double value) {
 
-    /** A sort order for queues: by group rank, then by a metric, then by name. */
+    /** A sort order for queues: by a key derived from their replication state, then by a metric, then by name. */
     public record Order(String column, Function<QueueSafety, String> rank, QueueValues values) {
-        /** Sorts by a key that all queues of a group share. */
+        /** Sorts by a key derived from the replication state, such as the leader's node. */
         public static Order byGroup(String column, Function<QueueSafety, String> rank) {
             return new Order(column, rank, new QueueValues(Map.of(), Set.of()));
         }
@@ -36,14 +36,14 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
             return byGroup("name", group -> "");
         }
 
-        /** Sorts by verdict, worst first. */
+        /** Sorts by safety rating, worst first. */
         public static Order bySafety() {
             return byGroup(
                     "safety", group -> Character.toString('a' + group.verdict().ordinal()));
         }
     }
 
-    /** Returns the requested page of the queues whose groups match the filter. */
+    /** Returns the requested page of the queues whose safety assessment matches the filter. */
     public static TableList<ListedQueue> page(
             List<QueueSafety> groups, Predicate<QueueSafety> filter, Order order, HttpServletRequest request) {
         List<ListedQueue> queues = new ArrayList<>();

@@ -12,7 +12,7 @@ record NotFoundObject(Kind kind, String vhost, String name) {
     private static final String DELETED_HINT = "Check the spelling. It may also have been deleted.";
     private static final String CLOSED_HINT = "It has probably been closed. A client that reconnects gets a new name.";
 
-    /** Keyed by the first segment of the control API path. */
+    /** The object types, keyed by the first segment of their control API path. */
     private static final Map<String, Kind> KINDS = Map.of(
             "queues",
                     new Kind(
@@ -51,7 +51,7 @@ record NotFoundObject(Kind kind, String vhost, String name) {
                 + (kind.isInVhost() ? " in the virtual host " + vhost : "");
     }
 
-    /** Mentions a deletion only for objects in a vhost, as only administrators may see the history of others. */
+    /** Explains why the object is missing. The history of cluster-wide objects is restricted, so it is not used. */
     String explanation(DeletionLog deletions) {
         return kind.isInVhost()
                 ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.likelyCause())

@@ -67,7 +67,7 @@ public class PageAccessInterceptor implements HandlerInterceptor {
             handleExpiredLogin(isSso, request, response);
             return false;
         }
-        // Use a new context, because the session's context is shared with its other requests.
+        // Create a new security context, because the current one is shared with the session's other requests.
         SecurityContextHolder.setContext(
                 new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(current, null, List.of())));
         RequiresTag required = ApiAccessInterceptor.requiredTag(method);

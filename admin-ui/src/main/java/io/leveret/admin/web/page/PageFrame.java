@@ -23,7 +23,7 @@ public final class PageFrame {
     private final Supplier<StatusBar> barLoader;
     private @Nullable StatusBar bar;
 
-    /** An empty vhost selects all vhosts, and a refresh interval of 0 disables refreshing. */
+    /** Creates the model. An empty {@code selectedVhost} means all, and a {@code refreshSeconds} of 0 means never. */
     PageFrame(
             SignedInUser user,
             String selectedVhost,
@@ -49,7 +49,7 @@ public final class PageFrame {
             String answeredBy,
             String version) {}
 
-    /** Loads the cluster state on the first call. */
+    /** Returns the data for the status bar, which is loaded from the cluster on the first call. */
     StatusBar bar() {
         StatusBar cached = bar;
         if (cached == null) {
@@ -67,7 +67,7 @@ public final class PageFrame {
         return bar().clusterName();
     }
 
-    /** Returns the node state shown in the bar. Pages use the same snapshot to assess their queues. */
+    /** Returns the state of the nodes. The status bar and the page content share this snapshot. */
     public ClusterState cluster() {
         return bar().cluster();
     }
@@ -134,7 +134,7 @@ public final class PageFrame {
         return user.maySee(objectVhost) && (vhost().isEmpty() || vhost().equals(objectVhost));
     }
 
-    /** Assesses the safety of the queue groups in the displayed vhosts. */
+    /** Assesses how well the queues in the displayed vhosts would survive a node failure. */
     public List<QueueSafety> assessSafety(List<QueueGroup> groups) {
         return groups.stream()
                 .filter(group -> shows(group.example().vhost()))

@@ -26,10 +26,10 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 /** Provides the {@link PageFrame} for every page, and briefly caches the cluster state in its status bar. */
 @ControllerAdvice(annotations = Page.class)
 class PageFrameAdvice implements ClusterCache {
-    /** Page fragments refresh independently, and must not each cause a request to the nodes. */
+    /** How long the cluster state is cached, so that the page's separately refreshed fragments share one query. */
     private static final long HEALTH_CACHE_MILLIS = 4000;
 
-    /** Not "vhost", which some URLs already use for an object's virtual host. */
+    /** The query parameter that selects the displayed vhost. The name "vhost" is already used by some URLs. */
     private static final String VHOST_PARAMETER = "shown";
 
     private static final String REFRESH_PARAMETER = "every";
@@ -50,11 +50,11 @@ class PageFrameAdvice implements ClusterCache {
 
     private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
-    /** Cached verdict counts per vhost, together with the inputs from which they were computed. */
+    /** The number of queues per vhost and safety rating, with the inputs that it was computed from. */
     private record VerdictCache(
             List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
-    /** A POST usually ends in a redirect, so it loads the cluster state only if a page is actually rendered. */
+    /** Creates the model for the page layout. A POST usually redirects, so it loads the cluster state lazily. */
     @ModelAttribute("frame")
     PageFrame frame(HttpServletRequest request, SignedInUser user) {
         String refreshSeconds = preference(request, REFRESH_PARAMETER, "5");
@@ -98,7 +98,7 @@ class PageFrameAdvice implements ClusterCache {
         return session.getAttribute("frame." + name) instanceof String saved ? saved : defaultValue;
     }
 
-    /** Synchronised, so that a change cannot clear the cache before a concurrent read has stored its stale result. */
+    /** Returns the cached cluster state. Synchronised, so that a stale fetch cannot undo a concurrent clear. */
     private synchronized Health health() {
         Health cached = cachedHealth;
         if (cached != null && clock.millis() - cached.fetchedAtMillis() < HEALTH_CACHE_MILLIS) {

@@ -14,7 +14,7 @@ public record PageQuery(Map<String, String> parameters) {
     /** Parameters that are stored in the session, so links and forms need not repeat them. */
     private static final Set<String> SESSION_PARAMETERS = Set.of("frame", "shown", "every", "columns");
 
-    /** The parameters of a POST belong to its form and are ignored. */
+    /** Reads the query parameters of a GET request. For a POST, whose parameters are form fields, returns none. */
     public static PageQuery of(HttpServletRequest request) {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (request.getMethod().equals("GET")) {

@@ -42,7 +42,7 @@ public record TableList<T>(
         boolean matches(T row, Predicate<String> nameFilter, Map<String, String> params);
     }
 
-    /** Returns the requested page. The parameters of a POST belong to its form and are ignored. */
+    /** Filters, sorts and pages the rows according to the query parameters. A POST gets the defaults. */
     public static <T> TableList<T> of(List<T> allRows, Columns<T> columns, HttpServletRequest request) {
         Map<String, String> params = PageQuery.of(request).parameters();
         String error = "";

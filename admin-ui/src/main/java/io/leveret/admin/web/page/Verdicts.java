@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** The labels and colours of safety verdicts, shared by all pages. */
+/** The labels and colours for queue safety ratings, such as "Safe" or "At risk", shared by all pages. */
 public final class Verdicts {
     private Verdicts() {}
 
-    /** Returns the label for a queue's verdict. Red means that clients are currently affected. */
+    /** Returns the coloured label for a queue's safety rating. Red means that clients are currently affected. */
     public static Pill pill(Verdict verdict) {
         return switch (verdict) {
             case DOWN -> Pill.of("bad", "Down");
@@ -80,7 +80,7 @@ public final class Verdicts {
                 + Formats.count(known, "older message") + " only on " + nodes;
     }
 
-    /** Returns a label for the cluster's most severe condition, given the number of queues with each verdict. */
+    /** Returns a label for the cluster's most severe condition, given the number of queues per safety rating. */
     public static Pill summary(ClusterState cluster, Map<Verdict, Long> counts) {
         if (!cluster.hasMajority()) {
             return Pill.of("bad", "paused, no majority");

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * Erlang terms, because scripts compare them. Deterministic.
  */
 public final class ErrorMessages {
-    /** Applied in order. Error codes match only where a code can occur, so that object names are not rewritten. */
+    /** The rewrite rules, applied in order. The patterns are narrow, so that object names are not rewritten. */
     private static final List<Rule> RULES = List.of(
             rule("^Validation failed\\s+", ""),
             rule("<<>>", "an empty text"),

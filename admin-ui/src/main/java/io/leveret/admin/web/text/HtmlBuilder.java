@@ -4,12 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.springframework.web.util.HtmlUtils;
 
-/** Builds HTML where a template is too slow. Escapes text and values; names must be constants. Not thread-safe. */
+/** Builds HTML where templates are too slow. Escapes text and attribute values, but not names. Not thread-safe. */
 public final class HtmlBuilder {
     private final StringBuilder buf = new StringBuilder();
     private final Deque<String> openTags = new ArrayDeque<>();
 
-    /** @param attributes alternating names and values; attributes with an empty value are omitted */
+    /** Opens an element. {@code attributes} are alternating names and values; empty values are omitted. */
     public HtmlBuilder open(String tag, String... attributes) {
         buf.append('<').append(tag);
         for (int i = 0; i < attributes.length; i += 2) {

@@ -16,7 +16,7 @@ public final class NameFilter implements Predicate<String> {
     private final LongSupplier nanoTime;
     private final long startNanos;
 
-    /** @throws IllegalArgumentException when the expression is not valid */
+    /** Compiles the expression, and throws {@link IllegalArgumentException} if it is invalid. */
     public NameFilter(String expression) {
         this(expression, System::nanoTime);
     }
@@ -27,7 +27,7 @@ public final class NameFilter implements Predicate<String> {
         this.startNanos = nanoTime.getAsLong();
     }
 
-    /** @throws IllegalArgumentException if the time limit is exceeded */
+    /** Matches a name. Throws {@link IllegalArgumentException} once the time limit for the list is exceeded. */
     @Override
     public boolean test(String name) {
         if (nanoTime.getAsLong() - startNanos > TIME_LIMIT_NANOS) {

@@ -25,12 +25,12 @@ public final class Paths {
         return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }
 
-    /** Returns the redirect target for a form that is both in a list and on a vhost's page, marked by {@code from}. */
+    /** Returns where a form redirects to: the vhost's page if it was submitted from there, or else the list. */
     public static String returnPath(Map<String, String> fields, String vhost, String listPath) {
         return "vhost".equals(fields.get("from")) ? vhost(vhost) : listPath;
     }
 
-    /** Uses query parameters for a name that cannot appear in a path. */
+    /** Returns the URL of a queue or exchange page, with query parameters if a name is not valid in a path. */
     private static String objectPath(String kind, String vhost, String name) {
         return isValidSegment(vhost) && isValidSegment(name)
                 ? "/" + kind + "s/" + encode(vhost) + "/" + encode(name)

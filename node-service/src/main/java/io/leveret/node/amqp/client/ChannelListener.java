@@ -8,7 +8,7 @@ public interface ChannelListener {
     ChannelListener NONE = new ChannelListener() {};
 
     /**
-     * Called when a delivery starts. Only this method may block, and only briefly so as not to delay heartbeats.
+     * Called when a delivery starts. Unlike the other callbacks it may block, but only briefly, or heartbeats are late.
      *
      * @return the sink for the body, or null if there is no capacity yet, which pauses reading until a retry succeeds
      */
@@ -16,7 +16,7 @@ public interface ChannelListener {
         return BodySink.DISCARD;
     }
 
-    /** Called for a delivery that this node cannot accept. It stays unacknowledged. */
+    /** Called for a delivery that is too large or malformed. The message stays unacknowledged. */
     default void onDeliverySkipped(long tag, String reason) {}
 
     /** Called for a basic.ack, basic.nack, basic.return or basic.cancel. */

@@ -36,7 +36,7 @@ public final class ClientChannel implements AutoCloseable {
     private final int number;
     private final ChannelListener listener;
     private final IncomingContent content;
-    /** Pending requests, in the order in which the broker responds. Guarded by this, like {@link #failure}. */
+    /** Requests awaiting a response, in send order. This field and {@link #failure} are guarded by {@code this}. */
     private final Queue<CompletableFuture<Method>> pending = new ArrayDeque<>();
 
     private final CompletableFuture<Boolean> closeFuture = new CompletableFuture<>();
@@ -133,7 +133,7 @@ public final class ClientChannel implements AutoCloseable {
         return FrameEncoder.maxPayloadBytes(connection.frameMax()) - HEADER_PREFIX_BYTES;
     }
 
-    /** Publishes as mandatory, unless the channel is closed. Never blocks: the caller bounds {@link #unsentBytes}. */
+    /** Sends a mandatory publish if the channel is open. Never blocks, so callers must limit {@link #unsentBytes}. */
     public synchronized void publish(Message message) {
         if (failure != null) {
             return;
@@ -155,7 +155,7 @@ public final class ClientChannel implements AutoCloseable {
         return unsentBytes.get();
     }
 
-    /** Closes the channel and drops its unsent publishes where possible, since their source will redeliver them. */
+    /** Closes the channel and drops unsent publishes where possible, since the source queue will redeliver them. */
     public void abandon() {
         isAbandoned = true;
         if (connection.isBlocked()) {
@@ -187,7 +187,7 @@ public final class ClientChannel implements AutoCloseable {
             enqueue(new ChannelMethod.CloseOk());
             wasOpen = fail(reason);
         }
-        // If both sides closed simultaneously, the broker's close-ok is still outstanding.
+        // If both sides closed simultaneously, keep the channel number until the broker's close-ok arrives.
         if (wasOpen) {
             connection.releaseChannel(number, this);
             closeFuture.complete(true);

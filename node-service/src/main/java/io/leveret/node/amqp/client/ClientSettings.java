@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The settings for connecting and logging in to another broker.
  *
  * @param mechanisms SASL mechanisms in upper case, in order of preference
- * @param heartbeatSeconds 0 accepts the broker's proposal, as it does for {@code channelMax} and {@code frameMax}
+ * @param heartbeatSeconds 0 to accept the broker's proposal; likewise for {@code channelMax} and {@code frameMax}
  * @param tls null for a plain connection
  */
 public record ClientSettings(

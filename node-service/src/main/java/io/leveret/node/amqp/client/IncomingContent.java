@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.PropertyIndex;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Passes one channel's delivery content to its listener, and skips other content. Owned by the reader thread. */
+/** Passes a channel's delivered messages to its listener, skipping other content. Owned by the reader thread. */
 final class IncomingContent {
     private static final int PERSISTENT = 2;
 
@@ -22,7 +22,7 @@ final class IncomingContent {
 
     private int remainingBytes;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // the record's equals and hashCode are never used
     private record Header(Delivery delivery, byte[] properties) {}
 
     IncomingContent(ChannelListener listener, int maxBodyBytes) {
@@ -66,7 +66,7 @@ final class IncomingContent {
                 properties);
     }
 
-    /** Offers the pending delivery to the listener. Returns false if this must be retried before the next frame. */
+    /** Offers the pending delivery to the listener. On false, the caller must retry before reading another frame. */
     boolean admit() {
         Header header = pendingHeader;
         if (header != null) {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to another broker. The reader thread calls the channels' listeners, and never writes, because a broker
- * with an alarm stops reading. A separate thread writes, so that no caller blocks on a write. Thread-safe.
+ * A connection to another broker. The reader thread calls the channel listeners. It never writes, because writes block
+ * while the broker has an alarm. A separate thread does all writing, so that no caller blocks. Thread-safe.
  */
 public final class RemoteBrokerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBrokerConnection.class);
@@ -46,7 +46,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     private final ChannelTransport transport = new ConnectionTransport();
     private final AtomicBoolean isHeartbeatPending = new AtomicBoolean();
     private volatile boolean isBlocked;
-    /** The channel whose listener has yet to accept the delivery just started. Accessed only by the reader thread. */
+    /** The channel with an incoming delivery that its listener has not accepted yet. Used only by the reader thread. */
     private @Nullable ClientChannel pendingChannel;
 
     private RemoteBrokerConnection(

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * One AMQP channel. Owned by the connection's event loop.
  *
  * <ul>
- * <li><em>Open</em>: {@link ChannelCommands} runs its commands. While one waits, such as queue.declare, other channels
- *     continue.
+ * <li><em>Open</em>: {@link ChannelCommands} runs its commands. A slow command such as queue.declare does not block
+ *     other channels.
  * <li><em>Closing</em>: the server has sent channel.close after an error. It discards everything until the client
  *     responds with channel.close-ok.
  * <li><em>Closed</em>: the channel is closed, and its number can be reused.
  * </ul>
  */
 final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
-    /** Sentinel that closes the channel after all earlier commands, once the client has closed the connection. */
+    /** Sentinel command that is queued when the client closes the connection, to close the channel after the others. */
     private static final Object CLOSE_COMMAND = new Object();
 
     private final int number;
@@ -50,7 +50,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     private final ChannelCommands commands;
     private State state = State.OPEN;
     private boolean isConnectionClosing;
-    /** Class and method id of the running command, for channel.close. */
+    /** Class and method id of the running command, which channel.close reports if the command fails. */
     private int currentMethodId;
 
     /** The publish being received, if it has the unsupported {@code immediate} flag; otherwise null. */
@@ -215,7 +215,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     private void onClientClose() {
         shutDown(State.CLOSED);
-        // Send close-ok after this batch has requeued the unacked messages, so other connections can see them.
+        // Defer close-ok to the end of the event loop batch, when the unacked messages are back in their queues.
         context.executor().atEndOfBatch(() -> {
             write(new ChannelMethod.CloseOk());
             connection.onChannelReleased(number);
@@ -302,7 +302,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         lastQueue = name;
     }
 
-    /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
+    /** Closes the channel if a delivery has remained unacknowledged for longer than the consumer timeout. */
     void checkTimeout(long defaultMillis) {
         BrokerException error =
                 isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultMillis) : null;

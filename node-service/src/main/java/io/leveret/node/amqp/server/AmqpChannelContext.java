@@ -9,12 +9,12 @@ interface AmqpChannelContext extends ChannelContext {
     /** Sends a method to the client. Does nothing once the channel is closing, since commands may finish late. */
     void send(Method method);
 
-    /** Like {@link #send(Method)}, but followed by the message content. */
+    /** Sends a method followed by the message content. Does nothing once the channel is closing. */
     void send(Method method, Message message);
 
     /** Resolves an empty name to the channel's last declared queue. Throws a channel error if there is none. */
     String resolveQueue(String name);
 
-    /** Records the last declared queue, to which an empty name refers from now on. */
+    /** Records the last declared queue, which later methods can refer to with an empty queue name. */
     void setLastDeclaredQueue(String name);
 }

@@ -9,7 +9,7 @@ interface AmqpConnection {
 
     IncomingBodies bodies();
 
-    /** Logs why a body was denied memory or lost its reservation, at most once per connection. */
+    /** Logs that a publish was dropped because its body timed out or got no memory. Logs once per connection. */
     void logRefusedBody(String reason);
 
     Handshake handshake();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param channelMax the maximum number of channels per connection, offered to clients
  * @param heartbeatSeconds the heartbeat offered to clients; 0 for none
  * @param mechanisms the SASL mechanisms; EXTERNAL needs a client certificate
- * @param settleTimeoutMillis a channel is closed if a delivery stays unsettled for longer; 0 for no limit
+ * @param settleTimeoutMillis a channel is closed if a delivery stays unacknowledged for longer; 0 for no limit
  * @param limits the node-wide limits
  * @param tls the TLS listener; null if there is none
  * @param proxies the peers that must send a PROXY protocol header; null if the protocol is disabled

@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The channels of an open connection, by number. Owned by its event loop. Bound: the negotiated channel_max. */
+/** The channels of an open connection by number, at most channel_max. Owned by the connection's event loop. */
 final class ChannelTable {
     private final ConnectionRegistry registry;
     private final ConnectionContext context;
     private final AmqpConnection connection;
     private final int maxChannel;
-    /** Default timeout for queues that do not define their own; 0 for no limit. */
+    /** Default consumer ack timeout, for queues that do not define their own; 0 for no limit. */
     private final long timeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
@@ -53,7 +53,7 @@ final class ChannelTable {
         }
     }
 
-    /** @throws AmqpException if no channel with this number is open */
+    /** Returns the open channel with the given number, or throws an {@link AmqpException} if there is none. */
     AmqpChannel get(int number) {
         AmqpChannel channel = channels.get(number);
         if (channel == null) {
@@ -75,7 +75,7 @@ final class ChannelTable {
         channel.openChannel().awaitAdmission(() -> channel.send(new ChannelMethod.OpenOk()));
     }
 
-    /** Schedules the timeout check. All channels share one timer, which runs only while a channel is open. */
+    /** Schedules the consumer timeout check. All channels share one timer, which runs only while any is open. */
     private void scheduleTimeouts() {
         if (timer == null && !channels.isEmpty()) {
             timer = context.executor().schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(timeoutMillis));
@@ -104,7 +104,7 @@ final class ChannelTable {
         }
     }
 
-    /** Closes each channel silently after its pending commands, then runs the callback (possibly inline). */
+    /** Closes each channel after its pending commands, without channel.close. The callback may run inline. */
     void closeAfterPendingCommands(Runnable callback) {
         List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
         if (snapshot.isEmpty()) {

@@ -108,7 +108,7 @@ final class ChannelTopology {
         queues.declare(declaration, queue -> sendDeclareOk(method, queue.name().value(), queue.counts()));
     }
 
-    /** Handles a declare of a direct reply-to address, by which an RPC server checks that its caller still waits. */
+    /** Handles queue.declare of a direct reply-to address, which RPC servers use to check that the caller exists. */
     private void inspectReplyAddress(QueueMethod.Declare method, String name) {
         channel.await(replies.addressExists(name), exists -> {
             if (!exists) {

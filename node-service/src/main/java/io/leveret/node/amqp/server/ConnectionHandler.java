@@ -32,8 +32,8 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
     static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
     static final int CLOSE_TIMEOUT_SECONDS = 10;
     /**
-     * Time limit for completing a client's close. Kept short, because clients wait only a few seconds for close-ok, and
-     * unacknowledged deliveries are not requeued until then.
+     * Time limit for completing a close that the client initiated. Kept short, because clients wait only a few seconds
+     * for close-ok, and unacknowledged deliveries are not requeued until the close completes.
      */
     private static final long CLIENT_CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** Delay before a refused client is disconnected, to slow down password guessing. */
@@ -145,7 +145,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
             }
             case CLOSING, CLIENT_CLOSED -> onMethodWhileClosing(channel, method);
             default -> {
-                // the connection is closing
+                // Ignore the method, because the connection is closing.
             }
         }
     }
@@ -196,7 +196,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
             state = ConnectionState.CLIENT_CLOSED;
             closeChannels(); // some channels may still have commands pending after the timeout
             scheduleSocketClose();
-            // By the end of the batch, the unacked messages are requeued and the channels have sent their replies.
+            // Defer close-ok until this event loop batch has requeued unacked messages and sent the channels' replies.
             executor().atEndOfBatch(() -> send(new ConnectionMethod.CloseOk()));
         }
     }
@@ -414,7 +414,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
         finish();
     }
 
-    /** Closes the channels and releases the connection's permit, before the client is notified of the close. */
+    /** Closes the channels and frees the connection's slot in the connection limits, before notifying the client. */
     private void closeChannels() {
         clientLogin.release();
         if (channels != null) {

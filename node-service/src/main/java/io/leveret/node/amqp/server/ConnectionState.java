@@ -4,11 +4,11 @@ package io.leveret.node.amqp.server;
 enum ConnectionState {
     /** Waiting for the protocol header, for at most {@link ConnectionHandler#HANDSHAKE_TIMEOUT_SECONDS}. */
     HEADER,
-    /** The {@link Handshake} is in progress. It shares its timeout with the protocol header. */
+    /** The {@link Handshake} is in progress. The timeout that started with the {@link #HEADER} state still applies. */
     HANDSHAKE,
-    /** Channels may be open. The {@code ReadingGate} bounds how much is read. */
+    /** The connection is open and may have channels. The {@code ReadingGate} applies backpressure to socket reads. */
     RUNNING,
-    /** The client has sent connection.close. Its earlier commands complete, and its exclusive queues are deleted. */
+    /** The client has sent connection.close. The server finishes pending commands and deletes exclusive queues. */
     CLIENT_CLOSING,
     /**
      * The server has sent close-ok, and the client should close the socket within

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles the publishes of one channel from their frames: the method, the content header, then the body frames.
  *
- * <p>Bound: one message of the configured size. The memory grows with the frames that arrive, not with the size that
- * the header announces, unless {@link IncomingBodies} has granted the whole body.
+ * <p>Holds at most one message, up to the maximum message size. The buffer grows as frames arrive, and is allocated at
+ * the size announced in the header only once {@link IncomingBodies} has reserved memory for the whole body.
  */
 final class ContentAssembler implements IncomingBodies.BodyListener {
 
@@ -58,7 +58,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         hasHeader = false;
     }
 
-    /** @throws AmqpException when the client sends another method before the content of a publish is complete */
+    /** Throws an {@link AmqpException} if a method frame arrives before the content of a publish is complete. */
     void checkMethodAllowed() {
         if (method != null) {
             throw hasHeader ? bodyExpectedError() : headerExpectedError("non content header frame");
@@ -162,7 +162,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         return new IncomingPublish(message, publish.isMandatory(), isPlain);
     }
 
-    /** Parses the properties, reusing the previous message's if they are identical, as is common. */
+    /** Parses the message properties, unless they are identical to the previous message's, which is common. */
     private void readProperties(byte[] bytes) {
         if (Arrays.equals(header, bytes)) {
             return;

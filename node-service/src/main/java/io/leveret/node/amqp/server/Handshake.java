@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The handshake of one connection: start → start-ok → (credentials are checked) → tune → tune-ok → open → (the vhost is
- * looked up) → open-ok. After an unexpected method, or limits above those offered, the socket is closed without a
- * reply, which a non-compliant client would not understand anyway. Owned by the connection's event loop.
+ * looked up) → open-ok. If the client sends an unexpected method or exceeds the offered limits, the socket is closed
+ * without a reply, since such a client would not understand one. Owned by the connection's event loop.
  */
 final class Handshake {
 
@@ -175,7 +175,7 @@ final class Handshake {
         clientLogin.openVhost(currentLogin, vhostName, clientProperties, vhost -> host.open(currentLogin, vhost));
     }
 
-    /** Returns the error with which a client is refused at the current step. */
+    /** Converts a login or vhost rejection to the AMQP error that is sent to the client. */
     AmqpException toError(ClientLogin.Rejection kind, String reason) {
         ReplyCode code = switch (kind) {
             case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;

@@ -53,7 +53,7 @@ record MethodDispatcher(
         register(BasicMethod.Qos.class, MethodDispatcher::handleQos);
         register(BasicMethod.Consume.class, MethodDispatcher::handleConsume);
         register(BasicMethod.Cancel.class, MethodDispatcher::handleCancel);
-        // Only immediate publishes get here. All others go to the publisher together with their content.
+        // Only publishes with the unsupported immediate flag get here. All others go to the ChannelPublisher.
         register(BasicMethod.Publish.class, (dispatcher, method) -> {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         });
@@ -74,7 +74,7 @@ record MethodDispatcher(
                         dispatcher.transaction.commit(() -> dispatcher.channel.send(new TxMethod.CommitOk())));
         register(TxMethod.Rollback.class, (dispatcher, method) -> dispatcher.handleRollback());
         register(ReplicationMethod.class, (dispatcher, method) -> dispatcher.replication.onFragment(method));
-        // The server never waits for these. A close-ok belongs to an earlier channel with the same number.
+        // Ignore these replies. A close-ok here is left over from an earlier channel with the same number.
         register(ChannelMethod.FlowOk.class, (dispatcher, method) -> {});
         register(ChannelMethod.CloseOk.class, (dispatcher, method) -> {});
         register(BasicMethod.CancelOk.class, (dispatcher, method) -> {});

@@ -7,7 +7,7 @@ import io.leveret.node.clients.ConnectionContext;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reassembles and serves replication requests. Owned by the event loop. Bound: {@link #MAX_REQUEST_BYTES}. */
+/** Reassembles and serves replication requests of up to {@link #MAX_REQUEST_BYTES}. Owned by the event loop. */
 final class ReplicationRequestAssembler {
     private static final int MAX_REQUEST_BYTES = 32 << 20;
 

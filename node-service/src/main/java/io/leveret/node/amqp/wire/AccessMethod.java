@@ -2,11 +2,11 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** The methods of class access. AMQP 0-9-1 dropped them, but clients written for 0-8 still request a ticket. */
+/** The methods of the AMQP class {@code access}. They were removed in 0-9-1, but 0-8 clients still use them. */
 public sealed interface AccessMethod extends Method {
     int CLASS_ID = 30;
 
-    /** Client: requests a ticket. */
+    /** Sent by the client to request an access ticket. */
     record Request(String realm) implements AccessMethod {
         static Request read(MethodReader in) {
             String realm = in.shortString();
@@ -21,7 +21,7 @@ public sealed interface AccessMethod extends Method {
         }
     }
 
-    /** Server: a ticket, which grants nothing and is never checked. */
+    /** The server's response to access.request. The ticket is a dummy that is never checked. */
     record RequestOk(int ticket) implements AccessMethod {
         @Override
         public void write(ByteBuf out) {

@@ -13,7 +13,7 @@ public final class AmqpException extends RuntimeException {
     private final int classId;
     private final int methodId;
 
-    /** The reason follows the code's name in the reply text. The ids identify the failed method, or are 0 for none. */
+    /** Creates an error. The class and method ids identify the AMQP method that failed, or are 0 if there is none. */
     public AmqpException(Scope scope, ReplyCode code, String reason, int classId, int methodId) {
         super(reason, null, false, false);
         this.scope = scope;

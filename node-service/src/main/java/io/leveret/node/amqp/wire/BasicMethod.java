@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of the AMQP class {@code basic}: publishing, delivering and settling messages. */
+/** The methods of the AMQP class {@code basic}: publishing, delivering and acknowledging messages. */
 public sealed interface BasicMethod extends Method {
     int CLASS_ID = 60;
 
-    /** Client: sets the prefetch, the maximum number of unsettled deliveries. */
+    /** Sent by the client to set the prefetch, the maximum number of unacknowledged deliveries. */
     record Qos(int prefetchSize, int prefetchCount, boolean isGlobal) implements BasicMethod {
         static Qos read(MethodReader in) {
             return new Qos(in.longInt(), in.shortInt(), in.bit());
@@ -22,10 +22,10 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: the prefetch is set. */
+    /** The server's response to basic.qos. */
     record QosOk() implements BasicMethod {}
 
-    /** Client: starts a consumer on a queue. */
+    /** Sent by the client to start a consumer on a queue. */
     record Consume(
             String queue,
             String consumerTag,
@@ -50,7 +50,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: the consumer is started. */
+    /** The server's response to basic.consume, with the consumer tag. */
     record ConsumeOk(String consumerTag) implements BasicMethod {
         static ConsumeOk read(MethodReader in) {
             return new ConsumeOk(in.shortString());
@@ -62,7 +62,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client or server: cancels a consumer. */
+    /** Sent by the client or the server to cancel a consumer. */
     record Cancel(String consumerTag, boolean isNoWait) implements BasicMethod {
         static Cancel read(MethodReader in) {
             return new Cancel(in.shortString(), in.bit());
@@ -75,7 +75,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client or server: confirms a cancel. */
+    /** The response to basic.cancel. */
     record CancelOk(String consumerTag) implements BasicMethod {
         static CancelOk read(MethodReader in) {
             return new CancelOk(in.shortString());
@@ -87,7 +87,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: publishes a message; its content follows. */
+    /** Sent by the client to publish a message. The content frames follow. */
     record Publish(String exchange, String routingKey, boolean isMandatory, boolean isImmediate)
             implements BasicMethod {
         public static final int ID = MethodRegistry.id(Publish.class);
@@ -106,7 +106,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: returns a message that it could not route; its content follows. */
+    /** Sent by the server to return an unroutable message to its publisher. The content frames follow. */
     record Return(int replyCode, String replyText, String exchange, String routingKey) implements BasicMethod {
         static Return read(MethodReader in) {
             return new Return(in.shortInt(), in.shortString(), in.shortString(), in.shortString());
@@ -121,7 +121,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: delivers a message to a consumer; its content follows. */
+    /** Sent by the server to deliver a message to a consumer. The content frames follow. */
     record Deliver(String consumerTag, long deliveryTag, boolean isRedelivered, String exchange, String routingKey)
             implements BasicMethod {
         static Deliver read(MethodReader in) {
@@ -138,7 +138,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: fetches one message from a queue. */
+    /** Sent by the client to fetch one message from a queue. */
     record Get(String queue, boolean isNoAck) implements BasicMethod {
         static Get read(MethodReader in) {
             in.shortInt();
@@ -153,7 +153,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: delivers the fetched message; its content follows. */
+    /** The server's response to basic.get if a message is available. The content frames follow. */
     record GetOk(long deliveryTag, boolean isRedelivered, String exchange, String routingKey, int messageCount)
             implements BasicMethod {
         static GetOk read(MethodReader in) {
@@ -170,7 +170,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: the queue is empty. */
+    /** The server's response to basic.get if the queue is empty. */
     record GetEmpty() implements BasicMethod {
         static GetEmpty read(MethodReader in) {
             in.shortString();
@@ -183,7 +183,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: acknowledges deliveries. Server: confirms publishes. */
+    /** Sent by the client to acknowledge deliveries, or by the server to confirm publishes. */
     record Ack(long deliveryTag, boolean isMultiple) implements BasicMethod {
         static Ack read(MethodReader in) {
             return new Ack(in.longLong(), in.bit());
@@ -196,7 +196,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: rejects one delivery. */
+    /** Sent by the client to reject one delivery. */
     record Reject(long deliveryTag, boolean isRequeue) implements BasicMethod {
         static Reject read(MethodReader in) {
             return new Reject(in.longLong(), in.bit());
@@ -209,7 +209,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: requeues all unsettled deliveries; the server does not reply. */
+    /** Sent by the client to requeue all unacknowledged deliveries. The server does not respond. */
     record RecoverAsync(boolean isRequeue) implements BasicMethod {
         static RecoverAsync read(MethodReader in) {
             return new RecoverAsync(in.bit());
@@ -221,7 +221,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: requeues all unsettled deliveries. */
+    /** Sent by the client to requeue all unacknowledged deliveries. */
     record Recover(boolean isRequeue) implements BasicMethod {
         static Recover read(MethodReader in) {
             return new Recover(in.bit());
@@ -233,10 +233,10 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: the unsettled deliveries are requeued. */
+    /** The server's response to basic.recover. */
     record RecoverOk() implements BasicMethod {}
 
-    /** Client: rejects deliveries. Server: refuses publishes. */
+    /** Sent by the client to reject deliveries, or by the server to refuse publishes. */
     record Nack(long deliveryTag, boolean isMultiple, boolean isRequeue) implements BasicMethod {
         static Nack read(MethodReader in) {
             return new Nack(in.longLong(), in.bit(), in.bit());

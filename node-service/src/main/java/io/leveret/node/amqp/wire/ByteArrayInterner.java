@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Interns bytes that a client is likely to send repeatedly, such as message properties. Repeated bytes yield the same
- * array, so they are not decoded or stored twice. Bound: twice {@link #MAX_BYTES}.
+ * array, so they are not decoded or stored twice. Holds at most two arrays of {@link #MAX_BYTES} each.
  */
 final class ByteArrayInterner {
     private static final int MAX_BYTES = 1024;

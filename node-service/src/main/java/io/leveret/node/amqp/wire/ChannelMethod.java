@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 public sealed interface ChannelMethod extends Method {
     int CLASS_ID = 20;
 
-    /** Client: opens a channel. */
+    /** Sent by the client to open a channel. */
     record Open() implements ChannelMethod {
         static Open read(MethodReader in) {
             in.shortString();
@@ -19,7 +19,7 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** Server: the channel is open. */
+    /** The server's response to channel.open. */
     record OpenOk() implements ChannelMethod {
         static OpenOk read(MethodReader in) {
             in.longString();
@@ -32,7 +32,7 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** Client or server: stops or starts the flow of messages. */
+    /** Sent by the client or the server to pause or resume the flow of messages. */
     record Flow(boolean isActive) implements ChannelMethod {
         static Flow read(MethodReader in) {
             return new Flow(in.bit());
@@ -44,7 +44,7 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** Client or server: confirms a flow change. */
+    /** The response to channel.flow. */
     record FlowOk(boolean isActive) implements ChannelMethod {
         static FlowOk read(MethodReader in) {
             return new FlowOk(in.bit());
@@ -56,7 +56,7 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** Client or server: closes the channel. */
+    /** Sent by the client or the server to close the channel. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ChannelMethod {
         static Close read(MethodReader in) {
             return new Close(in.shortInt(), in.shortString(), in.shortInt(), in.shortInt());
@@ -71,6 +71,6 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** Client or server: confirms that the channel is closed. */
+    /** The response to channel.close. */
     record CloseOk() implements ChannelMethod {}
 }

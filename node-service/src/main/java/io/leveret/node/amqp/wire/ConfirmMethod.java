@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 public sealed interface ConfirmMethod extends Method {
     int CLASS_ID = 85;
 
-    /** Client: enters confirm mode. */
+    /** Sent by the client to enable publisher confirms on the channel. */
     record Select(boolean isNoWait) implements ConfirmMethod {
         static Select read(MethodReader in) {
             return new Select(in.bit());
@@ -18,6 +18,6 @@ public sealed interface ConfirmMethod extends Method {
         }
     }
 
-    /** Server: the channel is in confirm mode. */
+    /** The server's response to confirm.select. */
     record SelectOk() implements ConfirmMethod {}
 }

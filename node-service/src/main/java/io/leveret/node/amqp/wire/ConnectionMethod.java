@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ConnectionMethod extends Method {
     int CLASS_ID = 10;
 
-    /** Server: announces its properties and SASL mechanisms. */
+    /** Sent by the server to announce its properties and SASL mechanisms. */
     record Start(
             int versionMajor,
             int versionMinor,
@@ -30,7 +30,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: sends its properties, the selected mechanism and the credentials. */
+    /** The client's response to connection.start, with its properties, SASL mechanism and credentials. */
     record StartOk(Map<String, @Nullable Object> clientProperties, String mechanism, byte[] response, String locale)
             implements ConnectionMethod {
         static StartOk read(MethodReader in) {
@@ -46,7 +46,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: sends a SASL challenge. */
+    /** A SASL challenge from the server. */
     record Secure(byte[] challenge) implements ConnectionMethod {
         static Secure read(MethodReader in) {
             return new Secure(in.longString());
@@ -58,7 +58,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: responds to a SASL challenge. */
+    /** The client's response to a SASL challenge. */
     record SecureOk(byte[] response) implements ConnectionMethod {
         static SecureOk read(MethodReader in) {
             return new SecureOk(in.longString());
@@ -70,7 +70,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: proposes the connection limits. */
+    /** Sent by the server to propose the connection limits. */
     record Tune(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static Tune read(MethodReader in) {
             return new Tune(in.shortInt(), in.longInt(), in.shortInt());
@@ -84,7 +84,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: selects the connection limits. */
+    /** The client's response to connection.tune, with the limits that it has chosen. */
     record TuneOk(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static TuneOk read(MethodReader in) {
             return new TuneOk(in.shortInt(), in.longInt(), in.shortInt());
@@ -98,7 +98,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: opens a vhost. */
+    /** Sent by the client to open the connection to a vhost. */
     record Open(String virtualHost) implements ConnectionMethod {
         static Open read(MethodReader in) {
             String virtualHost = in.shortString();
@@ -115,7 +115,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: the connection is open. */
+    /** The server's response to connection.open. */
     record OpenOk() implements ConnectionMethod {
         static OpenOk read(MethodReader in) {
             in.shortString();
@@ -128,7 +128,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client or server: closes the connection. */
+    /** Sent by the client or the server to close the connection. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ConnectionMethod {
         static Close read(MethodReader in) {
             return new Close(in.shortInt(), in.shortString(), in.shortInt(), in.shortInt());
@@ -143,10 +143,10 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client or server: confirms that the connection is closed. */
+    /** The response to connection.close. */
     record CloseOk() implements ConnectionMethod {}
 
-    /** Server: an alarm blocks the connection. */
+    /** Sent by the server when a resource alarm blocks the connection. */
     record Blocked(String reason) implements ConnectionMethod {
         static Blocked read(MethodReader in) {
             return new Blocked(in.shortString());
@@ -158,10 +158,10 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: the alarm is cleared. */
+    /** Sent by the server when the resource alarm has cleared. */
     record Unblocked() implements ConnectionMethod {}
 
-    /** Client: renews its credentials. */
+    /** Sent by the client to renew its credentials. */
     record UpdateSecret(byte[] newSecret, String reason) implements ConnectionMethod {
         static UpdateSecret read(MethodReader in) {
             return new UpdateSecret(in.longString(), in.shortString());
@@ -174,6 +174,6 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: the credentials are renewed. */
+    /** The server's response to connection.update-secret. */
     record UpdateSecretOk() implements ConnectionMethod {}
 }

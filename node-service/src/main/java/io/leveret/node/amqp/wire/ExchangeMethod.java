@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ExchangeMethod extends Method {
     int CLASS_ID = 40;
 
-    /** Client: declares an exchange. */
+    /** Sent by the client to declare an exchange. */
     record Declare(
             String exchange,
             String type,
@@ -35,10 +35,10 @@ public sealed interface ExchangeMethod extends Method {
         }
     }
 
-    /** Server: the exchange exists. */
+    /** The server's response to exchange.declare. */
     record DeclareOk() implements ExchangeMethod {}
 
-    /** Client: deletes an exchange. */
+    /** Sent by the client to delete an exchange. */
     record Delete(String exchange, boolean isIfUnused, boolean isNoWait) implements ExchangeMethod {
         static Delete read(MethodReader in) {
             in.shortInt();
@@ -53,10 +53,10 @@ public sealed interface ExchangeMethod extends Method {
         }
     }
 
-    /** Server: the exchange is deleted. */
+    /** The server's response to exchange.delete. */
     record DeleteOk() implements ExchangeMethod {}
 
-    /** Client: binds an exchange to another. */
+    /** Sent by the client to bind one exchange to another. */
     record Bind(
             String destination,
             String source,
@@ -80,10 +80,10 @@ public sealed interface ExchangeMethod extends Method {
         }
     }
 
-    /** Server: the exchanges are bound. */
+    /** The server's response to exchange.bind. */
     record BindOk() implements ExchangeMethod {}
 
-    /** Client: removes a binding between exchanges. */
+    /** Sent by the client to remove a binding between exchanges. */
     record Unbind(
             String destination,
             String source,
@@ -107,6 +107,6 @@ public sealed interface ExchangeMethod extends Method {
         }
     }
 
-    /** Server: the binding is removed. */
+    /** The server's response to exchange.unbind. */
     record UnbindOk() implements ExchangeMethod {}
 }

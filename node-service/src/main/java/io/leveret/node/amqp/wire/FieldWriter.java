@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of methods. */
+/** Encodes the field types of AMQP methods: strings, tables and bits. */
 final class FieldWriter {
     static final int MAX_SHORT_STRING_BYTES = 255;
 

@@ -62,7 +62,7 @@ public final class FrameDecoder {
     /**
      * Decodes the next frame and passes it to the sink. Returns false if the frame is incomplete.
      *
-     * @throws AmqpException if the frame is malformed or the sink rejects it; it is consumed unless it is too large
+     * @throws AmqpException if the frame is malformed or the sink rejects it; the frame is consumed unless oversized
      */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();

@@ -23,9 +23,9 @@ public final class FrameEncoder {
     /** Writes the content header frame of a message. */
     public static void writeHeader(ByteBuf out, int channel, Message message) {
         byte[] header = message.header();
-        // Prefer a few wide writes, because each write does a bounds check.
+        // Combine fields into a few wide writes, because each ByteBuf write does a bounds check.
         out.writeLong(packFrameHeader(FrameType.HEADER, channel, header.length + 12));
-        out.writeMedium(BASIC_CLASS_ID << 16); // the low byte of the class, and the weight
+        out.writeMedium(BASIC_CLASS_ID << 16); // the low byte of the class id, then the unused 16-bit weight field
         out.writeLong(message.body().length);
         out.writeBytes(header);
         out.writeByte(FrameType.END);

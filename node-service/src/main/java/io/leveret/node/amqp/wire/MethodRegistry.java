@@ -20,7 +20,7 @@ final class MethodRegistry {
 
     private MethodRegistry() {}
 
-    /** @throws AmqpException when there is no such method, or a field is malformed */
+    /** Decodes a method. Throws an {@link AmqpException} if the method is unknown or a field is malformed. */
     static Method read(int classId, int methodId, MethodReader in) {
         AmqpClass methods = CLASSES.get(classId);
         Function<MethodReader, ? extends Method> reader = methods == null ? null : methods.readers.get(methodId);
@@ -31,7 +31,7 @@ final class MethodRegistry {
         return reader.apply(in);
     }
 
-    /** See {@link Method#id}. */
+    /** Returns the combined class and method id of a method type, as described at {@link Method#id}. */
     static int id(Class<? extends Method> type) {
         return Objects.requireNonNull(IDS.get(type));
     }

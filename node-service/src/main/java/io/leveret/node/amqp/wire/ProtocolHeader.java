@@ -41,7 +41,7 @@ public final class ProtocolHeader {
         return "the bytes " + ByteBufUtil.hexDump(in, in.readerIndex(), length);
     }
 
-    /** Returns the header of the supported version, which is also the response to an unsupported one. */
+    /** Returns the AMQP 0-9-1 header, which the server also sends to a client that requests another version. */
     public static byte[] supportedHeader() {
         return AMQP_0_9_1.clone();
     }

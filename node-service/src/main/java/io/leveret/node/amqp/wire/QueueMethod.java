@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface QueueMethod extends Method {
     int CLASS_ID = 50;
 
-    /** Client: declares a queue. */
+    /** Sent by the client to declare a queue. */
     record Declare(
             String queue,
             boolean isPassive,
@@ -32,7 +32,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: the queue exists. */
+    /** The server's response to queue.declare, with the queue's name and its message and consumer counts. */
     record DeclareOk(String queue, int messageCount, int consumerCount) implements QueueMethod {
         static DeclareOk read(MethodReader in) {
             return new DeclareOk(in.shortString(), in.longInt(), in.longInt());
@@ -46,7 +46,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Client: binds a queue to an exchange. */
+    /** Sent by the client to bind a queue to an exchange. */
     record Bind(
             String queue, String exchange, String routingKey, boolean isNoWait, Map<String, @Nullable Object> arguments)
             implements QueueMethod {
@@ -66,10 +66,10 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: the queue is bound. */
+    /** The server's response to queue.bind. */
     record BindOk() implements QueueMethod {}
 
-    /** Client: removes the ready messages of a queue. */
+    /** Sent by the client to remove all ready messages from a queue. */
     record Purge(String queue, boolean isNoWait) implements QueueMethod {
         static Purge read(MethodReader in) {
             in.shortInt();
@@ -84,7 +84,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: reports the number of purged messages. */
+    /** The server's response to queue.purge, with the number of purged messages. */
     record PurgeOk(int messageCount) implements QueueMethod {
         static PurgeOk read(MethodReader in) {
             return new PurgeOk(in.longInt());
@@ -96,7 +96,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Client: deletes a queue. */
+    /** Sent by the client to delete a queue. */
     record Delete(String queue, boolean isIfUnused, boolean isIfEmpty, boolean isNoWait) implements QueueMethod {
         static Delete read(MethodReader in) {
             in.shortInt();
@@ -111,7 +111,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: reports the number of messages that were deleted with the queue. */
+    /** The server's response to queue.delete, with the number of messages that were deleted with the queue. */
     record DeleteOk(int messageCount) implements QueueMethod {
         static DeleteOk read(MethodReader in) {
             return new DeleteOk(in.longInt());
@@ -123,7 +123,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Client: removes a binding. */
+    /** Sent by the client to remove a binding. */
     record Unbind(String queue, String exchange, String routingKey, Map<String, @Nullable Object> arguments)
             implements QueueMethod {
         static Unbind read(MethodReader in) {
@@ -141,6 +141,6 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: the binding is removed. */
+    /** The server's response to queue.unbind. */
     record UnbindOk() implements QueueMethod {}
 }

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The only method of a private AMQP class. It carries the requests and responses of a replication link, split into
- * fragments that fit into a frame. Publishes cannot be used for this, because alarms block them.
+ * The only method of a Leveret-specific AMQP class. It carries the requests and responses of cross-cluster replication,
+ * in fragments that fit into a frame. Publishes cannot be used for this, because alarms block them.
  */
 public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method {
     static final int CLASS_ID = 0xF000;

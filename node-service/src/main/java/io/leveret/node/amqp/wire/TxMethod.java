@@ -4,21 +4,21 @@ package io.leveret.node.amqp.wire;
 public sealed interface TxMethod extends Method {
     int CLASS_ID = 90;
 
-    /** Client: enters transaction mode. */
+    /** Sent by the client to put the channel into transaction mode. */
     record Select() implements TxMethod {}
 
-    /** Server: the channel is in transaction mode. */
+    /** The server's response to tx.select. */
     record SelectOk() implements TxMethod {}
 
-    /** Client: commits the transaction. */
+    /** Sent by the client to commit the current transaction. */
     record Commit() implements TxMethod {}
 
-    /** Server: the transaction is committed. */
+    /** The server's response to tx.commit. */
     record CommitOk() implements TxMethod {}
 
-    /** Client: rolls the transaction back. */
+    /** Sent by the client to roll back the current transaction. */
     record Rollback() implements TxMethod {}
 
-    /** Server: the transaction is rolled back. */
+    /** The server's response to tx.rollback. */
     record RollbackOk() implements TxMethod {}
 }

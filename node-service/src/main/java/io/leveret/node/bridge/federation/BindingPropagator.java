@@ -16,7 +16,7 @@ import java.util.Set;
  * {@code x-bound-from} argument lists the exchanges that it has passed through, and its remaining hops.
  *
  * @param cluster the name of this cluster
- * @param suffix distinguishes the bindings of different runs
+ * @param suffix the name suffix of the relay exchange, which changes each time the federation link starts
  * @param maxHops the maximum number of hops for a binding that originates in this cluster
  */
 record BindingPropagator(String cluster, ExchangeName exchange, String suffix, int maxHops) {

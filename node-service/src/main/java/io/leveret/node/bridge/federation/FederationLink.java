@@ -76,7 +76,7 @@ public sealed interface FederationLink extends BridgePlan {
     /**
      * Federates an exchange, which then also receives the messages that match its bindings at the upstream.
      *
-     * @param cluster the name of this cluster, or the name that it shares with the other cluster of its pair
+     * @param cluster the name of this cluster, or the name shared by both clusters of an active/passive pair
      */
     record ExchangeLink(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
         /** Returns the name of the exchange at the upstream. */

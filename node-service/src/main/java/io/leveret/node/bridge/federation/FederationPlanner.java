@@ -41,7 +41,7 @@ public final class FederationPlanner implements Planner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private volatile boolean hasUpstreams;
 
-    /** Changes to exchanges, queues and bindings are frequent, and only matter if there are upstreams. */
+    /** Ignores the frequent changes to exchanges, queues and bindings while no federation upstream is defined. */
     @Override
     public boolean isAffectedBy(ClusterDelta delta) {
         DefinitionsDelta changes = delta.definitions();
@@ -138,7 +138,7 @@ public final class FederationPlanner implements Planner {
             }
         }
 
-        /** Creates a link for each upstream that a policy refers to. A failure of one does not affect the others. */
+        /** Plans a link for each upstream that the policy refers to. A failed link does not affect the others. */
         void planLinks(Plans.Subject subject, EffectivePolicy policy, Consumer<Upstream> action)
                 throws BridgeException {
             for (UpstreamRef ref : referencedUpstreams(policy)) {

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class FederationReport {
     private FederationReport() {}
 
-    /** Returns the link id for a task, as 8 hexadecimal digits. */
+    /** Returns the id of a federation link: the CRC-32 of its task name, as 8 hexadecimal digits. */
     public static String id(String task) {
         CRC32 checksum = new CRC32();
         checksum.update(task.getBytes(StandardCharsets.UTF_8));
         return String.format(Locale.ROOT, "%08x", checksum.getValue());
     }
 
-    /** Returns the view of a link. The node and the progress are null if no node runs it. */
+    /** Returns the API view of a link. {@code node} and {@code progress} are null if the link is not running. */
     public static FederationLinkView view(
             String task, FederationLink link, @Nullable String node, @Nullable Snapshot progress) {
         FederationLink.ExchangeLink exchangeLink =
@@ -49,7 +49,7 @@ public final class FederationReport {
                 progress == null ? null : progress.lastTransferTime());
     }
 
-    /** Returns the view of a link that could not be planned. */
+    /** Returns the API view of a federation link that could not be created from its definition. */
     public static FederationLinkView view(Plans.Failure failure) {
         Plans.Subject subject = failure.subject();
         boolean isQueue = FederationPlanner.isQueueSubject(subject);

@@ -30,7 +30,7 @@ final class ReceivedFromHeader {
         return entry;
     }
 
-    /** Returns the message's encoded properties, with the given entry prepended to the header. */
+    /** Returns the message's encoded properties, with the given hop prepended to {@code x-received-from}. */
     static byte[] prependEntry(
             Message message, Map<String, Object> entry, Map<String, Object> extra, boolean keepsUserId) {
         MessageProperties original = MessageProperties.of(message);
@@ -41,7 +41,7 @@ final class ReceivedFromHeader {
         headers.put(HEADER_NAME, path);
         MessagePropertiesBuilder properties = original.toBuilder().changeHeaders(Set.of(), headers);
         if (!keepsUserId) {
-            // The user id was validated by the upstream, and refers to one of its users.
+            // Remove the user id, because it names a user of the upstream broker, not of this cluster.
             properties.text(Property.USER_ID, null);
         }
         return properties.toBytes();

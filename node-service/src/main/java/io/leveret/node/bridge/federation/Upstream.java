@@ -35,11 +35,11 @@ record Upstream(
         String consumerTag) {
 
     /**
-     * The users whose permissions apply to a link. Null stands for the operator.
+     * The users whose permissions are checked for a federation link. A null user is unrestricted.
      *
-     * @param sourceUser checked at an upstream that is a vhost of this cluster
-     * @param setCreator also checked at such an upstream: the creator of a set that overrides the exchange or queue
-     * @param targetUser checked at the federated exchange or queue
+     * @param sourceUser needs access to the upstream, if that is a vhost of this cluster
+     * @param setCreator needs the same access; the creator of an upstream set that overrides the exchange or queue
+     * @param targetUser needs access to the federated exchange or queue
      */
     record LinkUsers(
             @Nullable Creator sourceUser,

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses and validates the parameters {@code federation-upstream} and {@code federation-upstream-set}. */
 public final class UpstreamReader {
-    /** The parameter component of an upstream. */
+    /** The component name of the runtime parameters that define upstreams. */
     public static final String UPSTREAM = "federation-upstream";
-    /** The parameter component of an upstream set. */
+    /** The component name of the runtime parameters that define upstream sets. */
     public static final String SET = "federation-upstream-set";
 
     static final String UPSTREAM_KEY = "upstream";
@@ -117,7 +117,7 @@ public final class UpstreamReader {
         });
     }
 
-    /** As in RabbitMQ, a URI without a vhost defaults to the upstream's own vhost, and not to "/" as for a shovel. */
+    /** Parses the upstream's URIs. As in RabbitMQ, the default vhost is that of the parameter, rather than "/". */
     private static List<BrokerAddress> addresses(ParameterDefinition upstream) {
         return addresses(((Map<?, ?>) upstream.value()).get(URI_KEY), new ArrayList<>()).stream()
                 .map(address -> address.withDefaultVhost(upstream.vhost()))

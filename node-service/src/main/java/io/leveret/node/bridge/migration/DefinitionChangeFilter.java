@@ -33,7 +33,7 @@ public final class DefinitionChangeFilter {
             .toList();
 
     private final List<String> kinds;
-    /** The source's objects in the previous round; null before the first round. */
+    /** The source cluster's definitions as of the previous import; null before the first import. */
     private @Nullable Set<JsonNode> previous;
 
     public DefinitionChangeFilter(List<String> kinds) {
@@ -78,7 +78,7 @@ public final class DefinitionChangeFilter {
                     case BINDINGS -> missingQueues.contains(List.of(object.path(VHOST), object.path("destination")));
                     default -> false;
                 };
-                // Objects that clients declare cannot be replaced, but users, permissions and policies can.
+                // Of the objects that already exist, update only users, permissions, policies and parameters.
                 boolean isNew = previous == null
                         ? isMissing && isSafeToAdd(kind, object, present)
                         : !previous.contains(object) && (isMissing || !TOPOLOGY_KINDS.contains(kind));
@@ -91,15 +91,15 @@ public final class DefinitionChangeFilter {
     }
 
     /**
-     * Returns whether a missing object may be added in the first round. It may have been deleted deliberately, and a
-     * revoked permission must not be restored.
+     * Returns whether the first import may add an object that the destination lacks. The object may have been deleted
+     * deliberately, and a revoked permission must not be restored.
      */
     private static boolean isSafeToAdd(String kind, JsonNode object, Set<List<Object>> present) {
         JsonNode vhost = JsonNodeFactory.instance.objectNode().set(NAME, object.path(VHOST));
         return TOPOLOGY_KINDS.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
     }
 
-    /** Ends a round. New objects among {@code skipped}, which could not be added, are retried in the next round. */
+    /** Records the source's definitions after an import. New objects in {@code skipped} are retried next time. */
     public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
         Set<JsonNode> current = new HashSet<>();
         kinds.forEach(kind -> source.path(kind).forEach(current::add));

@@ -18,7 +18,7 @@ public final class ExternalUserCheck {
     private static final String PLUGIN_PREFIX = "rabbitmq_auth_backend_";
     private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
 
-    /** RabbitMQ lists the direct connections of its own shovels and federation links under these names. */
+    /** The user names that RabbitMQ reports for the internal connections of its shovels and federation links. */
     private static final Set<String> INTERNAL_USERS = Set.of("", "none", "rmq-internal");
 
     private ExternalUserCheck() {}

@@ -1,6 +1,6 @@
 package io.leveret.node.bridge.migration;
 
-/** Thrown when the other cluster is unusable. The message is meant for the operator, and contains no passwords. */
+/** Thrown when a migration cannot use the other cluster. The message is for operators, and has no passwords. */
 public final class MigrationException extends Exception {
     public MigrationException(String reason) {
         super(reason);

@@ -99,7 +99,7 @@ public record MigrationLink(
         return RECONNECT_SECONDS;
     }
 
-    /** A migration spans all vhosts, so it requires the administrator tag instead of permissions. */
+    /** Requires the administrator tag rather than vhost permissions, because a migration spans all vhosts. */
     @Override
     public void checkCreatorPermissions(BridgePermissions permissions) {
         permissions.checkerFor(author).checkAdministrator("the migration");
@@ -120,7 +120,7 @@ public record MigrationLink(
         return isReverse ? MigrationTransformers.reverse(name().value()) : (delivery, nowMillis) -> delivery.message();
     }
 
-    /** The bridge runs on the node that stores its messages. */
+    /** Returns the local queue, so that the bridge runs on the node that leads this queue. */
     @Override
     public QueueName colocatedQueue() {
         return name();

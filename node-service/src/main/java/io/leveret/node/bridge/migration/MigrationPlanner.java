@@ -82,7 +82,7 @@ public final class MigrationPlanner implements Planner {
                 && !QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }
 
-    /** Returns the usable addresses, of which one is enough. Release 0.3.0 stored addresses without validation. */
+    /** Returns the other cluster's valid AMQP addresses. Skips invalid ones, which release 0.3.0 may have stored. */
     public static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
 
         List<BrokerAddress> addresses = new ArrayList<>();

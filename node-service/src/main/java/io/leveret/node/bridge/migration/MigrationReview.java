@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Reports how each object of another cluster would be migrated to this one. Deterministic. */
 public final class MigrationReview {
-    /** Parameter components that move messages on their own, and must not be active in both clusters. */
+    /** Parameters imported only after the migration, as shovels and federation must not run in both clusters. */
     private static final Set<String> DEFERRED = Set.of("shovel", "federation-upstream", "federation-upstream-set");
 
     private static final Set<String> KNOWN_LISTENERS =

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Transforms messages that move back to the other cluster. Incoming ones are unchanged. Deterministic. */
+/** Transforms messages for a reverse migration. A forward migration leaves messages unchanged. Deterministic. */
 final class MigrationTransformers {
     private static final String CC_HEADER = "CC";
 

@@ -47,7 +47,7 @@ public final class SourceClusterApi {
     private final String amqpQuery;
     private final ClientTls tls;
 
-    /** @param address such as {@code http://user:password@host:15672}, optionally with an AMQP URI's TLS parameters */
+    /** @param address a URL such as {@code http://user:password@host:15672}, optionally with TLS query parameters */
     public SourceClusterApi(String address) throws MigrationException {
         HostUri uri = parseAddress(address);
         if (uri.user() == null
@@ -66,7 +66,7 @@ public final class SourceClusterApi {
         } catch (IllegalArgumentException e) {
             throw new MigrationException("the address of the other cluster " + e.getMessage());
         }
-        // Unlike HTTPS, an AMQP URI does not verify the certificate by default.
+        // AMQP URIs skip certificate verification by default, so enable it if the API address uses HTTPS.
         boolean needsVerify = uri.scheme().equals("https") && !uri.options().containsKey("verify");
         amqpQuery = needsVerify ? (uri.rawQuery() + "&verify=verify_peer").replaceFirst("^&", "") : uri.rawQuery();
     }

@@ -1,4 +1,4 @@
 package io.leveret.node.bridge.plan;
 
-/** A running bridge's endpoints, with the names of this cluster and the source's (empty if it reports none). */
+/** The addresses of a running bridge, with the local and the source cluster's name. The latter is empty if unknown. */
 public record BridgeEndpoints(String clusterName, BrokerAddress source, String sourceCluster, BrokerAddress target) {}

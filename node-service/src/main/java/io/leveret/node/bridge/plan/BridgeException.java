@@ -8,7 +8,7 @@ public final class BridgeException extends Exception {
         this(reason, false);
     }
 
-    /** @param isHarmless whether there is merely nothing to transfer, so that no action is required */
+    /** @param isHarmless true if the bridge simply has nothing to transfer, so that operators need not act */
     public BridgeException(String reason, boolean isHarmless) {
         super(reason, null, false, false);
         this.isHarmless = isHarmless;

@@ -10,9 +10,9 @@ import io.leveret.node.broker.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the permissions that a bridge needs in this cluster. They are checked when it is saved, when it connects and
- * for each message, so a bridge stops when its creator loses a permission. Declarations are checked separately, by its
- * source and target. Thread-safe.
+ * Checks the permissions that a bridge needs in this cluster. The check runs when the bridge is saved, when it connects
+ * and for each message, so a bridge stops when its creator loses a permission. The bridge's source and target check
+ * their own declarations. Thread-safe.
  */
 public final class BridgePermissions {
     private final Permissions permissions;
@@ -21,7 +21,7 @@ public final class BridgePermissions {
         this.permissions = permissions;
     }
 
-    /** Returns the permission checker for a user, or for the operator if {@code user} is null. */
+    /** Returns the permission checker for a user, or an unrestricted one if {@code user} is null. */
     public PermissionChecker checkerFor(@Nullable Creator user) {
         return new PermissionChecker(permissions, user);
     }
@@ -38,7 +38,7 @@ public final class BridgePermissions {
         }
     }
 
-    /** @throws AccessRefusedException unless the user may read the source at each of its local addresses */
+    /** @throws AccessRefusedException if the source is in this cluster, and the user may not read from it */
     public void checkSource(@Nullable Creator user, SourceSettings source) {
         PermissionChecker checker = checkerFor(user);
         SourceSpec spec = source.spec();
@@ -59,7 +59,7 @@ public final class BridgePermissions {
         }
     }
 
-    /** If neither queue nor exchange is set, each message has its own exchange, which the target checks on publish. */
+    /** Checks write access to a local target. If the exchange varies by message, it is checked on each publish. */
     private static void checkTarget(PermissionChecker checker, TargetSettings target) {
         String exchange = target.queue() == null ? target.exchange() : "";
         for (BrokerAddress address : target.addresses()) {

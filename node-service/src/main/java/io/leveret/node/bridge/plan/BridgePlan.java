@@ -21,7 +21,7 @@ public interface BridgePlan {
         }
     }
 
-    /** Identifies a bridge to operators by its shovel, local queue or exchange, and its upstream (empty if none). */
+    /** Identifies a bridge in listings. The name is that of a shovel, queue or exchange; the upstream may be empty. */
     record Label(Kind kind, VhostName vhost, String name, String upstream) {}
 
     Label label();
@@ -49,7 +49,7 @@ public interface BridgePlan {
     @Nullable
     Creator targetUser();
 
-    /** Throws {@code AccessRefusedException} if the creator lacks a permission needed beyond source and target. */
+    /** Checks any additional permissions that the bridge's creator needs. Throws {@code AccessRefusedException}. */
     default void checkCreatorPermissions(BridgePermissions permissions) {}
 
     /** Returns the transformer for messages that are transferred between the given endpoints. */
@@ -75,12 +75,12 @@ public interface BridgePlan {
         return null;
     }
 
-    /** Returns the API from which the source vhost's definitions are imported, or null to transfer only messages. */
+    /** Returns the HTTP API from which to import the source vhost's definitions, or null to import none. */
     default @Nullable ApiAddress definitionsApi() {
         return null;
     }
 
-    /** Returns whether the plan is defined locally. Other nodes may not have it, so this node claims the bridge. */
+    /** Returns whether the plan comes from this node's configuration, so that other nodes may be unable to run it. */
     default boolean isNodeLocal() {
         return false;
     }
@@ -95,7 +95,7 @@ public interface BridgePlan {
         return false;
     }
 
-    /** Returns the desired upstream bindings of a federated exchange, for the relay with the given suffix. */
+    /** Returns the bindings that a federated exchange needs upstream. {@code suffix} identifies its relay exchange. */
     default Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
         return Set.of();
     }

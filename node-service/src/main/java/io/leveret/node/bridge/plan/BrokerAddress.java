@@ -32,7 +32,7 @@ public record BrokerAddress(
     private static final int MAX_UNSIGNED_SHORT = 65_535;
     private static final String NUMBER_REGEX = "[0-9]{1,9}";
     private static final String MECHANISM_REGEX = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
-    /** Valid formats of options whose invalid values are ignored, because release 0.3.0 stored them unvalidated. */
+    /** Patterns for the URI options that are ignored if invalid, because release 0.3.0 stored them unvalidated. */
     private static final Map<String, String> LENIENT_OPTIONS = Map.of(
             "channel_max", NUMBER_REGEX,
             "frame_max", NUMBER_REGEX,
@@ -47,7 +47,7 @@ public record BrokerAddress(
         }
     }
 
-    /** @throws InvalidAddressException if the string is not a valid AMQP URI; the message starts with a verb */
+    /** @throws InvalidAddressException if the URI is invalid; callers prefix its message with the setting's name */
     public static BrokerAddress parse(String uri) throws InvalidAddressException {
         Matcher matcher = URI_PATTERN.matcher(uri);
         if (!matcher.matches()) {
@@ -108,7 +108,7 @@ public record BrokerAddress(
         }
     }
 
-    /** Returns a warning for a link's status if one of its addresses uses TLS without verifying the certificate. */
+    /** Returns a warning for a bridge's status if any address uses TLS without verifying the certificate. */
     public static Optional<String> unverifiedTlsWarning(Stream<BrokerAddress> addresses) {
         return addresses
                 .filter(BrokerAddress::isUnverified)
@@ -122,7 +122,7 @@ public record BrokerAddress(
             ClientTls tls = isLocal ? null : settings().tls();
             return tls != null && !tls.isVerifying();
         } catch (InvalidAddressException e) {
-            return false; // such an address never connects, and the status reports why
+            return false; // an invalid address never connects, and is reported separately
         }
     }
 

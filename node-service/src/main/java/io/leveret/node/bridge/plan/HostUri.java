@@ -32,7 +32,7 @@ public record HostUri(
             Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
     private static final Pattern UNSAFE_CHARACTERS = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
 
-    /** @throws URISyntaxException if invalid or without a host; log only its reason, as its message has the password */
+    /** @throws URISyntaxException for an invalid URI. Log only getReason(), as the message contains the password. */
     public static HostUri parse(String rawUri) throws URISyntaxException {
         String text = escape(rawUri);
         Matcher matcher = HOST_PATTERN.matcher(text);
@@ -78,7 +78,7 @@ public record HostUri(
         return UNSAFE_CHARACTERS.matcher(component).replaceAll(match -> PercentEncoding.encode(match.group()));
     }
 
-    /** Returns the query parameters. The first value of a name wins, but auth_mechanism values are space-joined. */
+    /** Returns the query parameters. If a name repeats, the first value wins, but auth_mechanism values are joined. */
     public Map<String, String> options() {
         Map<String, String> options = new HashMap<>();
         for (String param : rawQuery.split("&")) {

@@ -5,10 +5,10 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 
 /** Determines which bridges the cluster should have. All nodes compute the same result. Called on one event loop. */
 public interface Planner {
-    /** Adds this planner's plans. Each task name starts with a prefix that is unique to the planner. */
+    /** Adds a plan for each bridge that should run. Each planner uses its own prefix for the task names. */
     void plan(ClusterImage image, Plans plans);
 
-    /** Returns whether a change may affect the plans or their bindings. Parameter, vhost and node changes always do. */
+    /** Returns whether a metadata change requires replanning. Parameter, vhost and node changes always trigger it. */
     boolean isAffectedBy(ClusterDelta delta);
 
     /** Called when a bridge has reached its message limit. */

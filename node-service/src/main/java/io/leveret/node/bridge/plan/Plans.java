@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Plans {
     /**
-     * The object for which bridges are planned.
+     * The shovel, queue or exchange for which bridges are planned.
      *
      * @param task the bridge's task name, or the common prefix of several
      * @param kind a description such as {@code shovel}
@@ -50,7 +50,7 @@ public final class Plans {
     public record Failure(
             Subject subject, String reason, @Nullable Throwable cause) {}
 
-    /** Adds the plans for one subject. */
+    /** Adds the bridge plans for one {@link Subject}. */
     @FunctionalInterface
     public interface PlanningStep {
         /** @throws BridgeException if the subject cannot be planned */
@@ -60,14 +60,14 @@ public final class Plans {
     private final Map<String, BridgePlan> byTask = new TreeMap<>();
     private final Map<String, Failure> failures = new TreeMap<>();
 
-    /** Tasks that are suspended until their vhost is promoted. */
+    /** The task names of the bridges that are suspended until their vhost becomes active. */
     private final Set<String> suspendedTasks = new HashSet<>();
 
     /** Runs the given planners, and collects their plans. */
     public static Plans of(ClusterImage image, List<? extends Planner> planners) {
         Plans plans = new Plans();
         for (Planner planner : planners) {
-            // If the planner fails, its tasks are unknown. The empty prefix matches all of them.
+            // The empty task prefix matches every bridge, because a planner that throws may affect any of them.
             Subject plannerSubject =
                     new Subject("", "planner", "", planner.getClass().getSimpleName(), "");
             plans.tryPlan(plannerSubject, () -> planner.plan(image, plans));
@@ -81,7 +81,7 @@ public final class Plans {
         return plans;
     }
 
-    /** A bridge is suspended so that it never runs in both clusters of a pair, or publishes during a switchover. */
+    /** Returns whether the bridge must not run, because its vhost is passive or a switchover is in progress. */
     private static boolean isSuspended(BridgePlan plan, DefinitionsImage image) {
         return image.role(plan.label().vhost()) != VhostReplicationState.Role.ACTIVE
                 || plan.target().addresses().stream()
@@ -94,7 +94,7 @@ public final class Plans {
                         && entry.getValue().role() == VhostReplicationState.Role.YIELDING);
     }
 
-    /** Plans one subject. An exception is recorded as that subject's failure, and does not affect the others. */
+    /** Runs one planning step. An exception is recorded as a failure of the subject, and is not rethrown. */
     public void tryPlan(Subject subject, PlanningStep step) {
         Throwable error = FaultIsolation.runCatching(() -> {
             try {
@@ -110,7 +110,7 @@ public final class Plans {
 
     /** Adds a plan. Must be called from within {@link #tryPlan}. */
     public void add(String task, BridgePlan plan) {
-        // Plans compute these lazily. Call them now, so that an exception is recorded as a planning failure.
+        // These getters are lazy. Call them now, so that any exception is recorded as a planning failure.
         plan.source();
         plan.target();
         plan.colocatedQueue();
@@ -129,7 +129,7 @@ public final class Plans {
         return Collections.unmodifiableCollection(failures.values());
     }
 
-    /** Returns whether a task without a plan may still be needed, in which case its source queue must be kept. */
+    /** Returns whether the bridge is only suspended or failed to plan, in which case its source queue must be kept. */
     public boolean mayStillBeNeeded(String task) {
         return suspendedTasks.contains(task) || failures.keySet().stream().anyMatch(task::startsWith);
     }

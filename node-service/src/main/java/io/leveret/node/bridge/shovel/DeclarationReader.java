@@ -20,7 +20,7 @@ final class DeclarationReader {
         this.fields = new LinkedHashMap<>(fields);
     }
 
-    /** Parses one side's declarations, which may be null, and adds any validation errors to {@code errors}. */
+    /** Parses the source or target declarations, which may be null. Adds validation errors to {@code errors}. */
     static Declarations read(@Nullable Object declarations, boolean isSource, List<String> errors) {
         String key = isSource ? "src-declarations" : "dest-declarations";
         List<Declarations.Step> steps = new ArrayList<>();

@@ -50,7 +50,7 @@ public final class ShovelFile {
         }
     }
 
-    /** Parses the shovels in a JSON string. {@code file} names its origin in messages. */
+    /** Parses the shovels in a JSON string. {@code file} is the file name to report in error messages. */
     public static List<ShovelDefinition> read(String file, String json) throws InvalidFileException {
         List<ShovelDefinition> shovels = new ArrayList<>();
         for (Map.Entry<?, ?> entry : parseObject(file, json).entrySet()) {
@@ -65,7 +65,7 @@ public final class ShovelFile {
                 return object;
             }
         } catch (JacksonException e) {
-            // The exception's message may quote part of the file, including a password.
+            // Do not chain the exception: its message may contain a password from the file.
             throw new InvalidFileException(
                     file, "line " + e.getLocation().getLineNr() + " is not valid JSON, or has a duplicate key");
         }

@@ -27,7 +27,7 @@ public final class ShovelPlanner implements Planner {
         this.timers = timers;
     }
 
-    /** Returns the name of a shovel's task in the metadata. */
+    /** Returns the key under which the cluster metadata assigns the shovel to a node. */
     public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }
@@ -55,7 +55,7 @@ public final class ShovelPlanner implements Planner {
         });
     }
 
-    /** Returns the reason why the shovel of a stored parameter cannot be planned, or null if it can. */
+    /** Returns the reason why a stored shovel parameter is unusable, or null if it is valid. */
     public static @Nullable String planningFailure(ParameterDefinition parameter) {
         Plans plans = new Plans();
         plan(parameter, plans);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the value of a {@code shovel} parameter, and collects all validation errors. An instance is used once. */
 public final class ShovelReader {
-    /** The parameter component of shovels. */
+    /** The component name of the runtime parameters that define shovels. */
     public static final String COMPONENT = "shovel";
 
     /** The key that marks a shovel as paused by an operator. RabbitMQ has no such key. */

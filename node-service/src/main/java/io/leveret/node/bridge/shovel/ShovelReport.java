@@ -21,7 +21,7 @@ public final class ShovelReport {
         this.progress = progress;
     }
 
-    /** Returns the view of a shovel that runs on the given local node. {@code nowMillis} is in epoch milliseconds. */
+    /** Returns the API view of a shovel that runs on this node. {@code nowMillis} is in epoch milliseconds. */
     public ShovelView view(String node, long nowMillis) {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
         BrokerAddress source = progress.source();
@@ -58,7 +58,7 @@ public final class ShovelReport {
         return shovel.file() == null ? null : shovel.file() + " on " + node;
     }
 
-    /** Returns the view of a static shovel that is defined on the given local node, but does not run on it. */
+    /** Returns the API view of a static shovel that is configured on this node, but is not running here. */
     public static ShovelView idleView(ShovelDefinition shovel, String node) {
         return idleView(shovel.vhost(), shovel.name(), shovel.isPaused(), definedIn(shovel, node), null);
     }
@@ -68,7 +68,7 @@ public final class ShovelReport {
         return idleView(parameter.vhost(), parameter.name(), isPaused, null, ShovelPlanner.planningFailure(parameter));
     }
 
-    /** Returns the view of a dynamic shovel in a passive vhost. */
+    /** Returns the API view of a dynamic shovel that is suspended because its vhost is a passive replica. */
     public static ShovelView passiveView(ParameterDefinition parameter) {
         return idleView(parameter.vhost(), parameter.name(), true, null, "it starts when this vhost is active");
     }

@@ -24,7 +24,7 @@ public final class StaticShovelPlanner implements Planner {
         }
     }
 
-    /** Returns the name of a static shovel's task in the metadata. */
+    /** Returns the key under which the cluster metadata assigns the static shovel to a node. */
     public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }

@@ -13,7 +13,7 @@ import java.util.Locale;
 public record AccessCheck(
         Kind kind, VhostName vhost, String name, Permission permission, String routingKey, String peerHost) {
 
-    /** The name of the default exchange in permissions, since an empty pattern matches an empty name. */
+    /** The default exchange's name in permission checks. Its real name is empty, and would match an empty pattern. */
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     public enum Kind {
@@ -42,7 +42,7 @@ public record AccessCheck(
         return new AccessCheck(Kind.TOPIC, vhost, exchange, permission, routingKey, "");
     }
 
-    /** Describes the checked resource, for the message of a refusal. */
+    /** Describes the checked resource, for use in an "access refused" message. */
     String describe() {
         String where = "vhost '" + vhost + "'";
         return switch (kind) {

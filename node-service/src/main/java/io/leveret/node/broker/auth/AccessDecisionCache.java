@@ -12,11 +12,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a backend's access decisions for one connection or request. A grant that is in use is refreshed in the
- * background, so a publisher does not wait, and continues during an outage. An idle grant expires, and a refusal is
- * used only once. Thread-safe.
+ * Caches a backend's access decisions for one connection or request. An "allow" decision that is in use is refreshed in
+ * the background, so publishers do not wait and can continue during a backend outage. It expires when idle. A "deny"
+ * decision is used only once. Thread-safe.
  *
- * <p>Bound: {@link #MAX_GRANTS} grants, and one pending check per channel.
+ * <p>Holds at most {@link #MAX_GRANTS} decisions, plus one pending check per channel.
  */
 final class AccessDecisionCache {
     private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -72,7 +72,7 @@ final class AccessDecisionCache {
 
     private Decision getOrRequest(AccessCheck check, long now) {
         Decision decision = decisions.get(check);
-        // Refusals are retained longer, for callers that check infrequently, such as a slow move.
+        // Keep denials longer, so that infrequent callers, such as a slow message move, still see them.
         if (decision == null
                 || (decision.isIdle(now) && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_TTL_NANOS))) {
             evictExpired(now);
@@ -110,7 +110,7 @@ final class AccessDecisionCache {
             decision.usedAtNanos = now;
             decision.outage = error != null && Causes.unwrap(error) instanceof BackendUnavailableException e ? e : null;
             if (now - startNanos > REFRESH_AFTER_NANOS / 2) {
-                // Keep the waiting command's earlier decisions from expiring, or it would repeat its checks forever.
+                // After a slow response, renew the other decisions, or a command with several checks retries forever.
                 decisions.values().stream()
                         .filter(other -> !other.isIdle(startNanos))
                         .forEach(other -> other.usedAtNanos = now);

@@ -33,7 +33,7 @@ public final class AccessRefusedException extends RuntimeException {
         return outage;
     }
 
-    /** Returns whether access is refused to all users because the vhost is passive. */
+    /** Returns whether access is refused to all users because the vhost is a passive replica of another cluster's. */
     public boolean isPassive() {
         return isPassive;
     }

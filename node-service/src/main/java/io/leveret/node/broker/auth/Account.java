@@ -4,7 +4,7 @@ import io.leveret.model.UserName;
 import java.util.List;
 
 /**
- * A user that a backend has accepted. It is plain data, so that it can be sent to another node in a ticket.
+ * A user that a backend has accepted. It is plain data, so that it can be sent to other nodes.
  *
  * @param expiresAtMillis the expiry in epoch milliseconds, or {@link #NEVER}
  * @param state backend-specific data for {@link AuthBackend#authorizerFor}. It may be secret, and is never printed.

@@ -34,18 +34,18 @@ public interface AuthBackend extends AutoCloseable {
     /** Returns the authorizer for an account that this backend has created, possibly on another node. */
     Authorizer authorizerFor(Account account);
 
-    /** Checks the health of the backend's server without a user, and fails if it is currently unusable. */
+    /** Checks the health of the backend's server without logging in a user. Fails if the server is unusable. */
     CompletionStage<Void> probe();
 
     /** Returns the maximum time that a request may take, across all servers. */
     Duration timeout();
 
-    /** Returns whether logins usually need no server, so that they are attempted during an outage and never cached. */
+    /** Returns whether logins usually need no server. Such logins are still tried in an outage, and never cached. */
     default boolean worksOffline() {
         return false;
     }
 
-    /** Returns whether decisions depend on {@link AccessCheck#peerHost}. If not, all addresses share them. */
+    /** Returns whether decisions depend on the client's address. If not, the address is left out of cache keys. */
     default boolean usesPeerHost() {
         return false;
     }

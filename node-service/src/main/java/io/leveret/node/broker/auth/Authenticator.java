@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates logins and provides permissions, with one throttle for all protocols. Thread-safe; non-blocking. */
+/** Authenticates logins and provides permission checkers for all protocols. Thread-safe and non-blocking. */
 public final class Authenticator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
     private static final int MAX_LOGGED_CHARS = 1_000;
@@ -72,7 +72,7 @@ public final class Authenticator implements AutoCloseable {
         return settings.expiryGrace();
     }
 
-    /** Tries all entries of the chain. {@code password} is null if the client was authenticated by its certificate. */
+    /** Authenticates a user against all configured backends. {@code password} is null for a certificate login. */
     public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress address) {
         return logIn(new Attempt(user, password, address), link -> true);
     }
@@ -83,7 +83,7 @@ public final class Authenticator implements AutoCloseable {
      * {@link LoginsOverloadedException} if too many password checks are queued or {@link LoginThrottle#tryAcquireCheck}
      * refuses.
      *
-     * @param filter selects the entries of the chain to try
+     * @param filter selects the entries of {@code auth_backends} to try
      */
     public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> filter) {
         if (attempt.password() != null
@@ -101,7 +101,7 @@ public final class Authenticator implements AutoCloseable {
         boolean isWrongPassword =
                 verdict.steps().stream().anyMatch(step -> step.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
-            // A token, or an external user of the same name, must not exempt an internal user's name from the throttle.
+            // A token or external login must not lift the rate limit for an internal user of the same name.
             if (!isInternalName(attempt.user())
                     || (login.hasInternalPermissions() && !login.link().usesTokens())) {
                 throttle.recordSuccess(attempt.user(), attempt.address());
@@ -113,7 +113,7 @@ public final class Authenticator implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        // An outage must not allow unthrottled guessing of internal users' passwords.
+        // Count wrong passwords even during a backend outage, or internal users' passwords could be guessed freely.
         if (outage == null || isWrongPassword) {
             throttle.recordFailure(attempt.user(), attempt.address(), clock.nanoTime());
         }
@@ -138,18 +138,18 @@ public final class Authenticator implements AutoCloseable {
         return joined.substring(0, Math.min(joined.length(), MAX_LOGGED_CHARS)).replaceAll("\\p{Cntrl}", " ");
     }
 
-    /** Records a failed attempt that had no user name, or could not be parsed. */
+    /** Records a failed login that had no user name, or could not be parsed. */
     public void recordAnonymousFailure(String protocol, InetAddress address) {
         attempts.recordAttempt(protocol, address, "", false);
         throttle.recordFailure("", address, clock.nanoTime());
     }
 
-    /** Tries a login for diagnosis: it collects notes, bypasses the cache, and is not counted. */
+    /** Runs a diagnostic login, which records each step, bypasses the cache, and is not throttled or counted. */
     public CompletionStage<Verdict> explain(Attempt attempt) {
         return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), true).tryLinks(chain());
     }
 
-    /** Runs one access check for diagnosis: it collects notes, and bypasses the cache. */
+    /** Runs a diagnostic access check, which reports its steps to {@code notes} and bypasses the cache. */
     public CompletionStage<Boolean> explain(Login login, AccessCheck check, Consumer<String> notes) {
         Authorizer authorizer = authorizerFor(login);
         Boolean decision = authorizer.checkLocally(check);

@@ -14,7 +14,7 @@ public final class AuthorizationPendingException extends RuntimeException {
         this.completion = completion;
     }
 
-    /** Completes on any thread when the check can be repeated. Never fails: the check reports any outage. */
+    /** Returns a stage that completes on any thread when the check can be retried. The stage never fails. */
     public CompletionStage<Void> completion() {
         return completion;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what one account may do, according to its backend. Thread-safe and non-blocking. */
 public interface Authorizer {
-    /** Returns the decision, or null if it needs a server. Must be cheap: event loops call it for every message. */
+    /** Decides without I/O, or returns null if the server must be queried. Must be cheap: it runs for each message. */
     @Nullable
     Boolean checkLocally(AccessCheck check);
 
@@ -19,14 +19,14 @@ public interface Authorizer {
     }
 
     /**
-     * Returns the scopes in the vhost that apply without querying a server, with all variables expanded. They never
-     * allow more than {@link #checkLocally}, except for access to the vhost itself.
+     * Returns the account's permissions in the vhost that are known without querying a server, with all variables
+     * expanded. They never allow more than {@link #checkLocally} does, except for access to the vhost itself.
      */
     default List<Scope> scopesIn(VhostName vhost) {
         return List.of();
     }
 
-    /** Returns a hint to append to a refusal's message, such as "the token has no scope …", or null. */
+    /** Returns a hint to append to an "access refused" message, such as "the token has no scope …", or null. */
     default @Nullable String refusalHint(AccessCheck denied) {
         return null;
     }

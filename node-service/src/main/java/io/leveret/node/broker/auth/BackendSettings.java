@@ -4,6 +4,6 @@ import java.util.function.LongSupplier;
 
 /** The validated settings of an external backend. */
 public interface BackendSettings {
-    /** Creates the backend without waiting for its server, because a node must start during an outage. */
+    /** Creates the backend without connecting to its server, so that a node can start while that server is down. */
     AuthBackend open(LongSupplier currentTimeMillis);
 }

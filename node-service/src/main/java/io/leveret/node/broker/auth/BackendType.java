@@ -1,18 +1,18 @@
 package io.leveret.node.broker.auth;
 
 /**
- * The login rules of each kind of backend. They are separate from {@link AuthBackend}, because a ticket or a stored
- * grant may name a backend that is not configured on this node.
+ * The login rules of each kind of backend. They are separate from {@link AuthBackend}, because a login from another
+ * node, or a stored shovel's creator, may name a backend that is not configured on this node.
  */
 enum BackendType {
-    /** The internal and the HTTP backend, and any that this release does not know. */
+    /** Password-based backends: internal, HTTP, and any backend that is unknown to this release. */
     PASSWORD(false, false),
     DIRECTORY(false, true),
     TOKEN(true, false);
 
     /** Whether the login secret is a renewable token that carries the user's name and all permissions. */
     final boolean usesTokens;
-    /** Whether the backend accepts other spellings of a user name. */
+    /** Whether the backend ignores differences such as letter case in user names, as LDAP does. */
     final boolean normalizesNames;
 
     BackendType(boolean usesTokens, boolean normalizesNames) {

@@ -57,7 +57,7 @@ final class InternalBackend implements AuthBackend {
         return authenticate(user, null, notes);
     }
 
-    /** Retries with the latest metadata, as the user or password may be new. Hashes again only if the user changed. */
+    /** Retries a refused login if the latest metadata shows that the user was just created or changed. */
     private CompletionStage<LoginResult> recheckWhenCurrent(
             String user, byte @Nullable [] password, @Nullable UserDefinition previous, LoginResult refusal) {
         return definitions

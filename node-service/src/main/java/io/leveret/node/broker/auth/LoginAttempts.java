@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts successful and failed logins on this node, by protocol and by user and address. Thread-safe; the lock is only
- * held for a map lookup. Only the most recent sources are retained.
+ * held for a map lookup. Only the most recently seen users and addresses are retained.
  */
 public final class LoginAttempts {
     /** The protocol names used in listings. */
     public static final String AMQP = "amqp091";
 
     public static final String HTTP = "http";
-    /** Maximum number of tracked sources. The least recently used one is evicted. */
+    /** Maximum number of tracked combinations of address, user and protocol. The least recently used is evicted. */
     static final int MAX_SOURCES = 1_000;
     /** User names are truncated to this length, because clients may send names of any length. */
     private static final int MAX_NAME_LENGTH = 255;
@@ -45,7 +45,7 @@ public final class LoginAttempts {
         }
     }
 
-    /** One row of a listing. The address and the user are null in the rows by protocol. */
+    /** One row of login statistics. The address and the user are null in per-protocol totals. */
     public record Row(@Nullable String address, @Nullable String user, String protocol, long succeeded, long failed) {}
 
     /** @param user empty if the attempt had no user name */
@@ -70,7 +70,7 @@ public final class LoginAttempts {
                 .toList();
     }
 
-    /** Returns a row for each tracked source. */
+    /** Returns a row for each tracked combination of address, user and protocol. */
     public synchronized List<Row> sources() {
         return bySource.entrySet().stream()
                 .map(entry -> new Row(

@@ -92,7 +92,7 @@ public final class LoginChain {
 
     private CompletionStage<LoginResult> authenticate(ChainLink link, Consumer<String> notes) {
         String backend = link.authn();
-        // A token names its own user. Otherwise check the name first, so no one can guess a loopback user's password.
+        // Check the name before the password, to prevent remote guessing. A token's user is not known yet.
         if (!link.usesTokens()) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));

@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
  * {@link #CHECKS_PER_SECOND} passwords per second are checked for that user and address, unless the user has logged in
  * from it before. An attacker therefore cannot lock out clients that share the same address.
  *
- * <p>Bounds: at most {@link #MAX_DELAYED_PER_ADDRESS} connections per address, and {@link #MAX_DELAYED_CONNECTIONS} in
- * total, may wait for a delayed response. Further connections that fail are closed immediately. The last
- * {@link #MAX_SOURCES} pairs of user and address that failed are tracked, and as many that succeeded. An IPv6 network
- * counts as one address, since its hosts can use any number of addresses.
+ * <p>At most {@link #MAX_DELAYED_PER_ADDRESS} connections per address, and {@link #MAX_DELAYED_CONNECTIONS} in total,
+ * may wait for a delayed response. Further connections that fail are closed immediately. The last {@link #MAX_SOURCES}
+ * pairs of user and address that failed are tracked, and as many that succeeded. An IPv6 network counts as one address,
+ * since its hosts can use any number of addresses.
  */
 public final class LoginThrottle {
     /** Number of failures that add no delay, so that a misconfigured application still gets a prompt response. */
@@ -36,12 +36,12 @@ public final class LoginThrottle {
     public static final long DELAY_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     public static final long MAX_EXTRA_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
     public static final int RATE_LIMIT_THRESHOLD = 60;
-    /** High enough for valid clients that connect at the same time as hundreds with a wrong password. */
+    /** Rate limit for password checks. Leaves capacity for valid clients among hundreds with a wrong password. */
     public static final int CHECKS_PER_SECOND = 50;
 
-    /** Far more connections than an application with a wrong password opens, but few enough to be cheap. */
+    /** Limit on delayed connections per address. Far more than a misconfigured application opens, but still cheap. */
     public static final int MAX_DELAYED_PER_ADDRESS = 256;
-    /** A waiting connection costs a few KB. */
+    /** Total limit on connections that wait for a delayed response. Each costs a few KB. */
     public static final int MAX_DELAYED_CONNECTIONS = 4_096;
 
     static final int MAX_SOURCES = 10_000;
@@ -109,7 +109,7 @@ public final class LoginThrottle {
         }
     }
 
-    /** Returns whether a password of this user from this address may be checked now, and counts it if rate-limited. */
+    /** Returns whether a password may be checked now. After many failures, each check counts towards a rate limit. */
     public synchronized boolean tryAcquireCheck(String user, InetAddress address, long nowNanos) {
         Source source = Source.of(user, address);
         Attempts attempts = failed.get(source);
@@ -141,7 +141,7 @@ public final class LoginThrottle {
         return failed.computeIfAbsent(Source.of(user, address), source -> new Attempts());
     }
 
-    /** Returns the delay to add to the usual one before responding to a failed login. */
+    /** Returns the extra delay before a failed login is reported to the client, on top of the fixed delay. */
     public synchronized long delayNanos(String user, InetAddress address, long nowNanos) {
         double excess = Math.max(
                 attemptsFor(user, address).failures.valueAt(nowNanos) - FREE_FAILURES,

@@ -58,9 +58,9 @@ public final class PermissionChecker {
 
     private final Permissions permissions;
     private final @Nullable Consumer<CompletionStage<Void>> waiter;
-    /** Null for the operator, who is unrestricted. */
+    /** The user whose permissions are checked, or null for the operator, who is unrestricted. */
     private volatile @Nullable Subject subject;
-    /** The unknown exchanges for which this node has already waited for its metadata to catch up. */
+    /** Exchanges that were missing locally and have already triggered a metadata refresh. */
     private final Set<ExchangeName> awaitedExchanges = ConcurrentHashMap.newKeySet();
 
     /** @param creator null for the operator, who is unrestricted */
@@ -143,7 +143,7 @@ public final class PermissionChecker {
                         .toList();
     }
 
-    /** Requires the administrator tag. {@code resource} follows "access to" in the message of the refusal. */
+    /** Requires the administrator tag. {@code resource} names the protected object in the error message. */
     public void checkAdministrator(String resource) {
         Subject principal = subject;
         if (principal != null
@@ -171,8 +171,8 @@ public final class PermissionChecker {
     /**
      * Checks a queue declaration.
      *
-     * @return the refusal that applies if the queue has to be created with these arguments, or null. If the queue
-     *     already exists, the declaration changes nothing and is allowed regardless.
+     * @return the exception to throw if the queue has to be created with these arguments, or null. If the queue already
+     *     exists, the declaration changes nothing and is allowed regardless.
      */
     public @Nullable AccessRefusedException checkDeclareQueue(
             QueueName queue, Map<String, ? extends @Nullable Object> args) {
@@ -270,7 +270,7 @@ public final class PermissionChecker {
                 && image().exchange(exchange) == null
                 && awaitedExchanges.size() < MAX_AWAITED_EXCHANGES
                 && awaitedExchanges.add(exchange)) {
-            // Another node may have just declared the exchange, with a type other than topic.
+            // Refresh the metadata: the exchange may be new, and needs no key check unless it is a topic exchange.
             await(new AuthorizationPendingException(
                     permissions.definitions().fetchLatest().<Void>handle((image, error) -> null)));
             checkTopic(permission, exchange, key);
@@ -300,7 +300,7 @@ public final class PermissionChecker {
         if (principal == null) {
             return;
         }
-        // WRITE means bind or unbind. Internal queues refuse new bindings anyway, but old ones must be removable.
+        // Restrict internal queues, except for WRITE (bind and unbind), so that old bindings can be removed.
         if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
             if (kind == QueueKind.DELAY) {
@@ -335,7 +335,11 @@ public final class PermissionChecker {
         }
     }
 
-    /** Returns the backend's decision, ignoring internal queue and passive vhost rules. Throws only for an outage. */
+    /**
+     * Returns the backend's decision alone, without the rules for internal queues and passive vhosts.
+     *
+     * @throws AccessRefusedException if the backend is unavailable
+     */
     public boolean allows(AccessCheck check) {
         while (true) {
             Subject principal = subject;

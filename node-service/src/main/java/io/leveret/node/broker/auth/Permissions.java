@@ -67,7 +67,7 @@ public final class Permissions {
         };
     }
 
-    /** Returns whether the user has a permission record for the vhost. */
+    /** Returns whether any permissions are defined for the user in the vhost. */
     public boolean hasVhostAccess(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
     }

@@ -12,8 +12,8 @@ public interface RemoteUsageProvider {
     RemoteUsageProvider NO_OTHER_NODES = (user, vhost) -> CompletableFuture.completedFuture(Usage.NONE);
 
     /**
-     * Returns the sum over all other nodes that respond. It includes everything that was open before this call.
-     * Thread-safe. The stage never fails, and completes within seconds.
+     * Returns the total usage on all other nodes that respond, including all connections and channels opened before
+     * this call. Thread-safe. The stage never fails, and completes within seconds.
      */
     CompletionStage<Usage> query(UserName user, VhostName vhost);
 }

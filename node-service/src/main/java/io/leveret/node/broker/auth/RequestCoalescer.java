@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Coalesces identical in-flight requests to a backend, and caches the responses. Failures are never cached.
- * Thread-safe. Bound: {@link #MAX_ENTRIES} responses; each backend limits its own requests in flight.
+ * Thread-safe. Caches at most {@link #MAX_ENTRIES} responses; each backend limits its own requests in flight.
  */
 final class RequestCoalescer<K, V> {
     private static final int MAX_ENTRIES = 20_000;
@@ -22,7 +22,7 @@ final class RequestCoalescer<K, V> {
     private final Predicate<V> isCacheable;
     private final NodeClock clock;
     private final Map<K, CompletableFuture<V>> inFlight = new HashMap<>();
-    /** In insertion order, which is also expiry order because all entries have the same TTL. */
+    /** Cached responses in insertion order, which is also expiry order because all entries have the same TTL. */
     private final Map<K, CacheEntry<V>> cache = new LinkedHashMap<>();
 
     private record CacheEntry<V>(V response, long cachedAtNanos) {}

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps an external backend with a timeout, request coalescing, a cache and a circuit breaker. Only a probe that fails
- * slowly opens the breaker, so neither one user's unusual request nor a service that rejects probes locks anyone out.
- * Thread-safe.
+ * Wraps an external backend with a timeout, request coalescing, a cache and a circuit breaker. The breaker opens only
+ * when a health probe fails after a long wait. Users are therefore not locked out by a single failing request, or by a
+ * service that rejects probes. Thread-safe.
  */
 public final class ResilientAuthBackend implements AuthBackend {
-    /** Marks a request that may be coalesced and cached. With any other consumer of notes, it reaches the backend. */
+    /** Discards diagnostic notes. Only requests that pass this consumer are coalesced and cached. */
     static final Consumer<String> NO_NOTES = note -> {};
 
     private static final Logger LOG = LoggerFactory.getLogger(ResilientAuthBackend.class);
@@ -77,7 +77,7 @@ public final class ResilientAuthBackend implements AuthBackend {
             if (outage != null || clock.nanoTime() - lastProbeNanos >= PROBE_INTERVAL_NANOS) {
                 probe();
             }
-            logins.evictExpired(); // a cached account may contain a password
+            logins.evictExpired(); // evict promptly, as a cached account may contain a password
             checks.evictExpired();
             timer.schedule(this::tick, TICK_NANOS);
         }
@@ -156,7 +156,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         }
     }
 
-    /** Never fails. The result is reported by {@link #failureReason}. */
+    /** Probes the backend's health. The stage never fails; {@link #failureReason} reports the result. */
     @Override
     public CompletionStage<Void> probe() {
         return probes.get("", () -> {
@@ -184,7 +184,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     private <V extends @Nullable Object> CompletionStage<V> withTimeout(Supplier<CompletionStage<V>> call) {
         CompletableFuture<V> result = new CompletableFuture<>();
         Duration timeout = backend.timeout();
-        // Give the backend's own timeout a head start, because its message names the server.
+        // Fire slightly after the backend's own timeout, whose error message names the server.
         Cancellable deadline = timer.schedule(
                 () -> result.completeExceptionally(
                         new BackendUnavailableException(name(), Causes.timedOut("request", timeout))),
@@ -200,7 +200,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         return result;
     }
 
-    /** Converts a failure. Reports only an unexpected exception's class and location, as it may quote a secret. */
+    /** Wraps a failure. Omits the message of an unexpected exception, because it may contain a secret. */
     private BackendUnavailableException toUnavailable(Throwable error) {
         Throwable cause = Causes.unwrap(error);
         if (cause instanceof BackendUnavailableException unavailable) {

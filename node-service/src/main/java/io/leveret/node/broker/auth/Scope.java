@@ -53,8 +53,8 @@ public record Scope(
     }
 
     /**
-     * Returns whether this scope allows the access. Any scope grants access to its vhosts, and a name matches both
-     * queues and exchanges.
+     * Returns whether this scope allows the access. Every scope allows connecting to the vhosts that it matches, and
+     * its name pattern applies to both queues and exchanges.
      */
     public boolean allows(AccessCheck check) {
         if (!vhost.matches(check.vhost().value())) {
@@ -93,7 +93,7 @@ public record Scope(
                     .toList());
         }
 
-        /** As in RabbitMQ, a wildcard does not backtrack, so {@code *.log} does not match a.log.log. */
+        /** Matches without backtracking, as RabbitMQ does, so {@code *.log} does not match a.log.log. */
         public boolean matches(String text) {
             if (!text.startsWith(literals.get(0))) {
                 return false;

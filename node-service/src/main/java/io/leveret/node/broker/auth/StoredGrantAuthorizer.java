@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Authorizes by the stored grant of a creator from an external backend. A backend may decide differently for a queue
- * and an exchange of the same name, so a stored scope may be prefixed with its kind. Deterministic.
+ * Checks access against the permissions that were stored when an external user created a shovel or link. Backends may
+ * treat a queue and an exchange of the same name differently, so a scope may be prefixed with "queue" or "exchange".
+ * Deterministic.
  */
 public final class StoredGrantAuthorizer implements Authorizer {
     private final String backend;

@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The principal whose permissions are checked: a login, or a bridge's stored creator. Thread-safe. The cache is null if
- * the authorizer never needs a server.
+ * The principal whose permissions are checked: a logged-in user, or the user who created a shovel or federation link.
+ * Thread-safe. The cache is null if the authorizer never needs a server.
  */
 record Subject(Login login, Authorizer authorizer, @Nullable AccessDecisionCache cache, BooleanSupplier isExpired) {
     static Subject ofInternalUser(Permissions permissions, UserName user) {

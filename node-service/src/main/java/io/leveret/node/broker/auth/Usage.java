@@ -1,6 +1,6 @@
 package io.leveret.node.broker.auth;
 
-/** The counts that limits apply to: a vhost's connections, and a user's connections and total channels. */
+/** Current usage for enforcing limits: a vhost's connections, and a user's connections and channels. */
 public record Usage(Count vhostConnections, Count userConnections, Count channels) {
     public static final Usage NONE = new Usage(Count.ZERO, Count.ZERO, Count.ZERO);
 

@@ -67,7 +67,7 @@ public final class ChangeCodec {
             writeInternal(out, internal);
             return;
         }
-        @SuppressWarnings("unchecked") // the table maps each class to the layout for that class
+        @SuppressWarnings("unchecked") // BY_CLASS maps each class to its own layout
         Layout<DefinitionChange> layout =
                 (Layout<DefinitionChange>) Objects.requireNonNull(BY_CLASS.get(change.getClass()));
         out.putByte(layout.tag);

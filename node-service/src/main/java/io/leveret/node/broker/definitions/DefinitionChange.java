@@ -17,9 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to the definitions. Deterministic: the same change on the same image gives the same result on every node.
- * The proposer checks whatever the image does not contain, such as the caller's permissions or whether a queue is
- * empty.
+ * A change to the definitions. Deterministic: applied to equal definitions, it gives the same result on every node. The
+ * proposer must check any other preconditions, such as the caller's permissions or whether a queue is empty.
  */
 public sealed interface DefinitionChange {
     default AppliedChange applyTo(DefinitionsImage image) {
@@ -31,7 +30,7 @@ public sealed interface DefinitionChange {
                 : new AppliedChange(edit.image(), outcome, edit.delta());
     }
 
-    /** Validates the change, and applies it to the edit. A refused change or a no-op leaves the edit untouched. */
+    /** Validates this change and applies it to {@code edit}, which stays untouched by a refusal or a no-op. */
     Outcome perform(ImageEdit edit);
 
     record AppliedChange(DefinitionsImage image, Outcome outcome, DefinitionsDelta delta) {}
@@ -100,7 +99,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Removes a user's topic permission for one exchange, or for all exchanges of the vhost if it is null. */
+    /** Removes a user's topic permission for one exchange, or for all exchanges if {@code exchange} is null. */
     record DeleteTopicPermission(
             UserName user, VhostName vhost, @Nullable String exchange) implements DefinitionChange {
         @Override
@@ -109,7 +108,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Creates or replaces a policy. The proposer has validated it. */
+    /** Creates or replaces a policy, which the caller must have validated. */
     record PutPolicy(PolicyDefinition policy) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -231,7 +230,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Replaces the previous revision of a vhost's {@link VhostReplicationState}. */
+    /** Updates a vhost's {@link VhostReplicationState}. Refused unless its revision is the next in sequence. */
     record SetReplication(VhostName vhost, VhostReplicationState replication) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -248,7 +247,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** A change from a replication link. It is refused after a promotion, which the link may not have seen yet. */
+    /** A change replicated from the active cluster. It is refused if the vhost has meanwhile been promoted. */
     record Replicated(VhostName vhost, DefinitionChange change) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -314,7 +313,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes any queues and exchanges that were lost with their nodes. Only proposed as part of a larger command. */
+    /** Deletes the queues and exchanges that were lost with their nodes. Only used within other metadata commands. */
     record DeleteLost(List<QueueName> queues, List<ExchangeName> exchanges) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {

@@ -23,10 +23,10 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes individual definitions as their fields, in declaration order. Used for both changes and images. */
+/** Encodes individual definitions as their fields, in declaration order. Used for both log entries and snapshots. */
 final class DefinitionCodec {
 
-    /** Marks a creator from an external backend. It is unambiguous, because no user has an empty name. */
+    /** Written before the name of a creator from an external backend. Unambiguous, as user names are never empty. */
     private static final String EXTERNAL_MARKER = "";
 
     private DefinitionCodec() {}

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's view of the cluster's definitions. Thread-safe. */
 public interface Definitions {
-    /** The author that events report for changes that the cluster makes on its own. */
+    /** The user name that broker events report for changes that the cluster makes on its own. */
     String INTERNAL_AUTHOR = "rmq-internal";
 
     /** Returns the definitions that this node has applied, which may lag behind other nodes. Never blocks. */
@@ -27,8 +27,8 @@ public interface Definitions {
     }
 
     /**
-     * Completes when no node can route with definitions older than this node's current ones. {@link #submit} includes
-     * this step, but a declaration that changes nothing needs it too. May fail with
+     * Completes when every node routes with definitions at least as new as this node's. {@link #submit} already waits
+     * for this, but a declaration that changes nothing must call it explicitly. May fail with
      * {@link DefinitionsUnavailableException}.
      */
     default CompletionStage<?> whenPropagated() {
@@ -49,8 +49,8 @@ public interface Definitions {
     }
 
     /**
-     * Returns an image that contains every change that any node acknowledged before this call. Call it once before
-     * reporting to a client that an object does not exist.
+     * Fetches up-to-date definitions, which contain every change that any node acknowledged before this call. Call it
+     * once before reporting to a client that an object does not exist.
      */
     CompletionStage<DefinitionsImage> fetchLatest();
 

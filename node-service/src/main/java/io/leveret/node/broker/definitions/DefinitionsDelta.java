@@ -13,7 +13,7 @@ import java.util.function.Function;
 /**
  * The effects of one change, including cascading ones. Each list is in the order in which the effects occurred.
  *
- * @param isReload true if a whole image was installed, in which case nothing is listed and anything may differ
+ * @param isReload true if a snapshot was installed, in which case the lists are empty and anything may differ
  * @param policies the vhosts whose policies or operator policies changed
  * @param access the users that changed, or whose permissions or topic permissions changed
  * @param hasParameters whether vhost or global parameters, limits, or the internal state changed

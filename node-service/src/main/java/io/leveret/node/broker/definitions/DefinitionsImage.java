@@ -36,7 +36,7 @@ public final class DefinitionsImage {
     /** The key of the parameter that holds the cluster's name. */
     public static final String CLUSTER_NAME = "cluster_name";
 
-    /** An image without any definition, not even a vhost. */
+    /** Empty definitions, without even a default vhost. */
     public static final DefinitionsImage EMPTY = new ImageEdit().image();
 
     final TreePMap<VhostName, VhostDefinition> vhosts;
@@ -109,7 +109,7 @@ public final class DefinitionsImage {
         return users.get(name);
     }
 
-    /** Returns whether the creator has the tag. False if the creator is an internal user that no longer exists. */
+    /** Returns whether the creator of a parameter has the user tag. False for an internal user who was deleted. */
     public boolean hasTag(Creator creator, String tag) {
         Creator.Grant grant = creator.grant();
         boolean isGranted = grant != null && grant.tags().contains(tag);
@@ -207,7 +207,7 @@ public final class DefinitionsImage {
                 .get(name.value());
     }
 
-    /** Returns the ordinary queues of a vhost by name. */
+    /** Returns the queues of a vhost by name, excluding the broker's internal queues. */
     public SortedMap<String, QueueDefinition> queues(VhostName vhost) {
         return inVhost(queues, vhost);
     }

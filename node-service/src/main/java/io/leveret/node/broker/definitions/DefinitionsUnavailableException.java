@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-/** Thrown when a change was not committed in time, though it still may be. The caller reports it to its client. */
+/** Thrown when a definition change times out. The change may still be committed later. */
 public final class DefinitionsUnavailableException extends RuntimeException {
     public DefinitionsUnavailableException(String reason) {
         super(reason);

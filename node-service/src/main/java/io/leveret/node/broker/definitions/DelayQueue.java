@@ -13,7 +13,7 @@ import java.util.Map;
  * lifetime. When a message is due, the queue dead-letters it to the exchange, which then routes it.
  */
 public final class DelayQueue {
-    /** The exchange type. */
+    /** The type name of delayed-message exchanges. */
     public static final String TYPE = "x-delayed-message";
 
     /** The argument by which release 0.3.0 recognises a delay queue. The broker sets it, and clients may not. */
@@ -58,7 +58,7 @@ public final class DelayQueue {
         return queue.kind() == QueueKind.DELAY;
     }
 
-    /** Returns whether release 0.3.0 treats this as a delay queue. That release let clients set the marker. */
+    /** Returns whether the queue has {@link #MARKER_ARGUMENT}, which clients could also set in release 0.3.0. */
     static boolean hasMarker(QueueDefinition queue) {
         return Boolean.TRUE.equals(queue.arguments().get(MARKER_ARGUMENT));
     }

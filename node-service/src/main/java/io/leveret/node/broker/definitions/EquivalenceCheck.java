@@ -105,7 +105,7 @@ public final class EquivalenceCheck {
                 : "the value '" + format(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
     }
 
-    /** Formats a value identically on all nodes (no addresses or time zones), as refusals are stored in metadata. */
+    /** Formats a value independently of JVM and time zone, because the text ends up in the replicated metadata. */
     private static String format(@Nullable Object value) {
         if (value instanceof byte[] bytes) {
             return new String(bytes, StandardCharsets.UTF_8);

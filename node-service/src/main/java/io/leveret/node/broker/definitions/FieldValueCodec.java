@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * equal bytes. Nesting is bounded, because the reader is recursive.
  */
 final class FieldValueCodec {
-    /** Maximum depth. Covers control API JSON and any client table, where each nested table takes two levels. */
+    /** Maximum nesting depth. Enough for API JSON and for any client's table, where each table counts twice. */
     private static final int MAX_NESTING = 2 * FieldTableCodec.MAX_DEPTH + 2;
 
     private static final int NULL = 0;

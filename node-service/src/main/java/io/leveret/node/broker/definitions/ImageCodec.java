@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pcollections.TreePMap;
 
-/** Encodes all definitions, kind by kind. Equal images have equal bytes. The enclosing snapshot has the checksum. */
+/** Encodes all definitions for a snapshot, which adds the checksum. Equal definitions produce equal bytes. */
 public final class ImageCodec {
     private static final int VERSION = 1;
 
@@ -50,12 +50,12 @@ public final class ImageCodec {
         out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
     }
 
-    /** Reads an image, or throws {@link CodecException} if the bytes are invalid. */
+    /** Reads all definitions, or throws {@link CodecException} if the bytes are invalid. */
     public static DefinitionsImage read(RecordReader in) {
         return read(in, DefinitionCodec::readParameter);
     }
 
-    /** Reads an image that was written by release 0.1.0. */
+    /** Reads definitions that were written by release 0.1.0. */
     public static DefinitionsImage readV1(RecordReader in) {
         return read(in, DefinitionCodec::readParameterV1);
     }

@@ -30,8 +30,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Builds the next image from the current one, and records the delta. Its methods keep the image consistent: the indexes
- * agree, and nothing refers to a deleted object. Whether an edit is allowed is checked by the change. Not thread-safe.
+ * Builds the next {@link DefinitionsImage} from the current one, and records the delta. Keeps the indexes consistent,
+ * and leaves no references to deleted objects. The caller checks whether an edit is allowed. Not thread-safe.
  */
 final class ImageEdit {
     TreePMap<VhostName, VhostDefinition> vhosts = TreePMap.empty();
@@ -66,7 +66,7 @@ final class ImageEdit {
     final Set<UserName> accessChanged = new LinkedHashSet<>();
     boolean parametersChanged;
 
-    /** Starts with an empty image. */
+    /** Starts with empty definitions. */
     ImageEdit() {}
 
     ImageEdit(DefinitionsImage base) {
@@ -128,7 +128,7 @@ final class ImageEdit {
                 .plusAll(inVhost(internalQueues, name))
                 .values()
                 .forEach(queue -> deleteQueue(queue.name()));
-        // An earlier deletion may already have cascaded to this exchange.
+        // deleteExchange() skips auto-delete exchanges that an earlier deletion has already removed.
         for (ExchangeDefinition exchange :
                 DefinitionsImage.inVhost(exchanges, name).values()) {
             deleteExchange(exchange.name());
@@ -269,7 +269,7 @@ final class ImageEdit {
         return true;
     }
 
-    /** Removes a binding, and its auto-delete source if now unbound. Returns false if there is no such binding. */
+    /** Removes a binding, and an auto-delete source exchange left unbound. Returns false if the binding is absent. */
     boolean removeBinding(BindingDefinition binding) {
         boolean existed = dropBinding(binding);
         dropUnboundExchanges();

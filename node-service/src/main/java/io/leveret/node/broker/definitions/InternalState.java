@@ -25,7 +25,7 @@ public record InternalState(
     static final InternalState EMPTY =
             new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
-    /** The release that a node runs in one boot, the feature flags that it supports, and its zone, if any. */
+    /** The release that a node process runs, the feature flags that it supports, and its availability zone, if any. */
     public record Release(
             String version,
             long boot,

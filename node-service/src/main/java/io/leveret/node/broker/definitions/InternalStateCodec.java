@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between {@link InternalState} and its stored form: parameters with {@link ReservedNames}. Every release can
- * apply and store parameters. Feature flags depend on that, because no flag can guard the format of the flags
- * themselves. Reading never fails, since older releases let users store any value under these names.
+ * Converts between {@link InternalState} and its stored form: parameters with {@link ReservedNames}. Parameters are
+ * used because every release can store them; a new format would need a feature flag, and the flags are part of this
+ * state. Decoding never fails, since older releases let users store any value under these names.
  */
 final class InternalStateCodec {
     private static final String TRACING = "tracing";
@@ -275,7 +275,7 @@ final class InternalStateCodec {
                         : null);
     }
 
-    /** A migration only requires a tag, so its grant has no scopes. */
+    /** Decodes the backend and tags of an external user who runs a migration. No scopes are needed or stored. */
     private static Creator.@Nullable Grant decodeGrant(Map<?, ?> migration) {
         return migration.get(AUTHOR_BACKEND) instanceof String backend
                 ? new Creator.Grant(backend, stringsField(migration, AUTHOR_TAGS), List.of())

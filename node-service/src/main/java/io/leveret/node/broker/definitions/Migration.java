@@ -36,7 +36,7 @@ public record Migration(
                 source, brokers, isReverse, List.copyOf(patterns), startedAtMillis, deferredParameters, author);
     }
 
-    /** Returns a copy with the given direction and no drain patterns, so messages first move only on demand. */
+    /** Returns a copy with the given direction. Clears the drain patterns, so messages move only on consumer demand. */
     public Migration withDirection(boolean reverse) {
         return new Migration(source, brokers, reverse, List.of(), startedAtMillis, deferredParameters, author);
     }

@@ -12,10 +12,10 @@ public record Outcome(Kind kind, @Nullable Refusal refusal) {
     public enum Kind {
         CREATED,
         UPDATED,
-        /** The image was already in the requested state. */
+        /** The definitions were already in the requested state. */
         UNCHANGED,
         DELETED,
-        /** The change was refused, and the image is not in the requested state. */
+        /** The change was refused, and the definitions are unchanged. */
         REFUSED
     }
 
@@ -28,7 +28,7 @@ public record Outcome(Kind kind, @Nullable Refusal refusal) {
         PRECONDITION_FAILED,
         ACCESS_REFUSED,
         RESOURCE_LOCKED,
-        /** The command was based on an outdated image. The proposer must plan it again. */
+        /** The command was based on outdated metadata, and must be recomputed. */
         STALE,
         /** No node is currently able to host the queue. */
         UNAVAILABLE

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses changes that a replication link would undo, before they are proposed. Deterministic. */
+/** Rejects local changes to a passive vhost, which replication from the active cluster would undo. Deterministic. */
 public final class PassiveGuard {
     private PassiveGuard() {}
 
@@ -48,7 +48,7 @@ public final class PassiveGuard {
                 image -> image.queues,
                 image -> image.internalQueues,
                 image -> image.internal.vhostSettings());
-        // Compare by identity, since an image shares its unchanged data with the previous one.
+        // Compare by identity, since unchanged maps are shared between versions of the definitions.
         return getters.stream()
                         .anyMatch(getter -> getter.apply(before).get(vhost)
                                 != getter.apply(applied.image()).get(vhost))
@@ -57,8 +57,9 @@ public final class PassiveGuard {
     }
 
     /**
-     * Returns whether the link would undo a change to a replicated user. A user who also has permissions in an active
-     * vhost of this cluster may be changed, except for the permissions in the passive vhost.
+     * Returns whether replication would undo a change to a user who was copied from the active cluster. A user who also
+     * has permissions in an active vhost of this cluster may be changed, except for the permissions in the passive
+     * vhost.
      */
     private static boolean wouldBeUndone(
             UserName user, VhostName vhost, DefinitionsImage before, DefinitionsImage after) {

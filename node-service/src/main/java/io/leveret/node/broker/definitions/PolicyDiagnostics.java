@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyDiagnostics {
     private PolicyDiagnostics() {}
 
-    /** Returns a message for the operator, or null if the policy works. Scans all names for a look-around pattern. */
+    /** Returns why the policy does not work, or null. Tests a look-around pattern on all names in the vhost. */
     public static @Nullable String diagnose(PolicyDefinition policy, DefinitionsImage image) {
         BoundedPattern pattern;
         try {

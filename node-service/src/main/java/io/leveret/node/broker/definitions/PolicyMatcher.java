@@ -38,7 +38,7 @@ public final class PolicyMatcher {
     private final List<Compiled> policies;
     private final List<Compiled> operatorPolicies;
 
-    /** Merged policies, keyed by both names, so that all queues with the same combination share one instance. */
+    /** Caches each merged pair of policy and operator policy, so that all queues with that pair share one instance. */
     private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
 
     private record PolicyNames(
@@ -93,7 +93,7 @@ public final class PolicyMatcher {
         if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
-        // Mirroring determines the next leader, so every release that applies the log must compute the same.
+        // All releases must compute the same mirroring here, because it affects leader election.
         if (type.replicatesByMajority() || DelayQueue.hasMarker(queue)) {
             EffectivePolicy effective = resolve(queue.name().value(), compiled -> compiled.queueTypes.contains(type));
             return new EffectivePolicy(

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a {@link PolicyMatcher} per vhost, so that each policy is compiled only once. Thread-safe. Bound: one entry
- * for each vhost with policies, and as many again for deleted vhosts.
+ * Caches a {@link PolicyMatcher} per vhost, so that each policy is compiled only once. Thread-safe. Holds at most twice
+ * as many entries as there are vhosts, because deleted vhosts are evicted lazily.
  */
 public final class PolicyMatcherCache {
     private final Map<VhostName, CacheEntry> byVhost = new ConcurrentHashMap<>();
@@ -40,18 +40,18 @@ public final class PolicyMatcherCache {
             SortedMap<String, PolicyDefinition> operatorPolicies,
             PolicyMatcher matcher) {}
 
-    /** Returns the effective policy of a queue in the given image. */
+    /** Returns the effective policy of a queue under the given definitions. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
         return matcher(image, queue.name().vhost()).forQueue(queue);
     }
 
-    /** Returns a queue's mirroring policy, or null if it is not mirrored or not in the image. */
+    /** Returns a queue's mirroring policy, or null if the queue is not mirrored or does not exist. */
     public @Nullable MirroringPolicy mirroring(DefinitionsImage image, QueueName name) {
         QueueDefinition queue = image.queue(name);
         return queue == null ? null : forQueue(image, queue).mirroring();
     }
 
-    /** Returns the effective policy of an exchange in the given image. */
+    /** Returns the effective policy of an exchange under the given definitions. */
     public EffectivePolicy forExchange(DefinitionsImage image, ExchangeName exchange) {
         return matcher(image, exchange.vhost()).forExchange(exchange.value());
     }
@@ -78,7 +78,7 @@ public final class PolicyMatcherCache {
         return matcher;
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share unchanged data
+    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same instance
     private static boolean isSame(SortedMap<String, PolicyDefinition> a, SortedMap<String, PolicyDefinition> b) {
         return a == b || (a.isEmpty() && b.isEmpty());
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The exchanges that exist in every vhost, or in the default one, and cannot be deleted. */
+/** The built-in exchanges, which cannot be deleted. The event exchange exists only in the default vhost. */
 public final class PredeclaredExchanges {
     /** The exchange that receives the events of the whole cluster. It only exists in the default vhost. */
     public static final ExchangeName EVENTS = new ExchangeName(new VhostName("/"), "amq.rabbitmq.event");

@@ -2,7 +2,7 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.NodeName;
 
-/** The connection that owns an exclusive queue, identified by a number that is unique within its node's boot. */
+/** The connection that owns an exclusive queue. {@code boot} distinguishes successive processes of the same node. */
 public record QueueOwner(NodeName node, long boot, long connection) {
     /** Parses an owner of the form {@code <node name>/<boot>/<number>}. */
     public static QueueOwner parse(String text) {

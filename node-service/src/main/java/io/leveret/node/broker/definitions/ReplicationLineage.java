@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Identifies the history of a replicated vhost: see docs/internals/replication.md, "Marks". A follower records a mark
- * in the active cluster's metadata before it copies from a new leader. If a cluster lacks that mark, its metadata has
- * been rolled back. Deterministic.
+ * Detects a rollback of the active cluster: see docs/internals/replication.md, "Marks". Before a passive cluster (a
+ * follower) copies from a new queue leader, it stores an increasing number (a mark) in the active cluster's metadata.
+ * If that mark is later missing, the metadata has been rolled back. Deterministic.
  *
  * @param follower the random name under which this cluster records marks; empty before its first mark
  * @param mark this cluster's last mark, or 0 for none. It is retained after a promotion, for the failback.
@@ -22,17 +22,17 @@ public record ReplicationLineage(
 
     private static final int MAX_FOLLOWERS = 16;
 
-    /** Returns the last mark that the given follower has recorded in this cluster, or 0 for none. */
+    /** Returns the last rollback-detection mark that the named passive cluster has stored here, or 0 for none. */
     public long markOf(String followerName) {
         return marks.getOrDefault(followerName, 0L);
     }
 
-    /** Returns whether this history contains everything that the other cluster has copied from it. */
+    /** Returns whether this cluster still has all that the other cluster copied from it; false after a rollback. */
     public boolean includes(ReplicationLineage other) {
         return markOf(other.follower) >= other.mark;
     }
 
-    /** Returns a copy with a follower's new mark. Above the follower limit, the lowest mark is evicted. */
+    /** Returns a copy with a passive cluster's new mark. Evicts the lowest mark above {@link #MAX_FOLLOWERS}. */
     public ReplicationLineage withFollowerMark(String followerName, long newMark) {
         Map<String, Long> updated = new HashMap<>(marks);
         updated.put(followerName, newMark);
@@ -55,8 +55,8 @@ public record ReplicationLineage(
     }
 
     /**
-     * Returns the state for a vhost that starts copying another history. It gets a new follower name, because the
-     * previous history holds marks under the old one.
+     * Returns the state for a vhost that starts replicating from a different source. Its follower name is cleared as
+     * well, because the previous source still holds marks under that name.
      */
     public ReplicationLineage withoutMark() {
         return new ReplicationLineage("", 0, 0, false, marks);

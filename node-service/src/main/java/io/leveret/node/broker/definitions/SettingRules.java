@@ -105,7 +105,10 @@ final class SettingRules {
         return Outcome.DELETED;
     }
 
-    /** Replaces one internal value, with the same outcome that older releases compute for its stored form. */
+    /**
+     * Updates one {@link InternalState} value. Older releases apply the same log entry as a parameter change, so the
+     * outcome must match theirs.
+     */
     static <T> Outcome setInternal(ImageEdit edit, @Nullable T current, @Nullable T desired, InternalState newState) {
         if (Objects.equals(current, desired)) {
             return desired == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;

@@ -107,7 +107,7 @@ final class TopologyRules {
         return Outcome.CREATED;
     }
 
-    /** Release 0.3.0 also counts internal queues. All nodes exclude them once the feature flag is in the log. */
+    /** Checks the vhost's queue limit. Internal queues count, as in release 0.3.0, until their feature flag is on. */
     private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
         VhostName vhost = queue.name().vhost();
         int ordinaryCount = inVhost(edit.queues, vhost).size();

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The role and replication state of a vhost in a pair of an active and a passive cluster. Contains passwords.
  *
- * @param revision incremented on each change, so that a change based on an outdated image is refused
+ * @param revision incremented on each change, so that a change based on outdated metadata is refused
  * @param source the AMQP URIs of the other cluster; retained after a promotion, for the next switchover
  * @param epochBase the vhost's queues have epochs above this value: see docs/internals/replication.md,
  *     "Passive clusters"
@@ -25,11 +25,11 @@ public record VhostReplicationState(
     /** The name under which a replication link appears in shovel listings. */
     public static final String LINK_NAME = "standby";
 
-    /** The state of a vhost that is not part of a pair. */
+    /** The state of a vhost that is not replicated to or from another cluster. */
     public static final VhostReplicationState NONE = new VhostReplicationState(
             0, Role.ACTIVE, Pair.NONE, List.of(), 0, Progress.NOTHING, List.of(), ReplicationLineage.NONE);
 
-    /** The role of a vhost in its pair. The constant names are persisted, and must not change. */
+    /** The role of a vhost in an active/passive cluster pair. The constant names are persisted, and must not change. */
     public enum Role {
         ACTIVE,
         /** Active, but a switchover has blocked its publishers and paused its deliveries. */
@@ -38,8 +38,8 @@ public record VhostReplicationState(
     }
 
     /**
-     * A pair of clusters, and its number of promotions ({@code term}). Both share the random id, which means that their
-     * message ids are comparable. The id is empty before the first contact.
+     * Identifies an active/passive cluster pair; {@code term} counts its promotions. Clusters that share the random id
+     * have comparable message ids. The id is empty until the clusters first connect.
      */
     public record Pair(String id, long term) {
         public static final Pair NONE = new Pair("", 0);
@@ -53,9 +53,9 @@ public record VhostReplicationState(
      * The replication progress of a passive vhost at the time this state was stored.
      *
      * @param untilMillis the time up to which the copy was complete; 0 if it is incomplete
-     * @param activeBase the active cluster's epoch base at the last mark
-     * @param activeIndex the active cluster's metadata index at the last mark
-     * @param activeRevision the active cluster's revision at the last mark
+     * @param activeBase the active vhost's {@code epochBase} at the last {@link ReplicationLineage} mark
+     * @param activeIndex the active cluster's metadata index at that time
+     * @param activeRevision the revision of the active vhost's replication state at that time
      */
     public record Progress(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
         public static final Progress NOTHING = new Progress(0, 0, 0, 0);

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isTraced whether messages are copied to {@code amq.rabbitmq.trace}
  * @param defaultQueueType the {@code x-queue-type} of durable queues that are declared without one; null if not set
- * @param federationName replaces the cluster's name at federation upstreams. It is replicated, so both clusters of a
- *     pair use the same upstream queues. Null if the vhost is not paired.
+ * @param federationName replaces the cluster's name at federation upstreams. It is replicated, so the active and the
+ *     passive cluster use the same upstream queues. Null if the vhost is not paired.
  */
 public record VhostSettings(
         boolean isTraced,

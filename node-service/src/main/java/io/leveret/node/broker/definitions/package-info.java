@@ -1,4 +1,4 @@
-/** The definitions of the cluster as an immutable image, and the changes that lead to the next image. */
+/** Immutable snapshots of the cluster's definitions, and the changes that can be applied to them. */
 @NullMarked
 package io.leveret.node.broker.definitions;
 

@@ -2,5 +2,5 @@ package io.leveret.node.broker.event;
 
 import java.util.Map;
 
-/** An event before it becomes a message. The kind is its routing key, and the fields must be valid headers. */
+/** A broker event to publish. {@code kind} becomes the routing key, and {@code fields} the message headers. */
 record BrokerEvent(String kind, Map<String, Object> fields) {}

@@ -32,7 +32,7 @@ public final class BrokerEvents {
         this.watchEndNanos = clock.nanoTime();
     }
 
-    /** Returns this node's recent events. Collection stops 30 seconds after the last call, in case the reader died. */
+    /** Returns this node's recent events, and keeps collecting them for 30 seconds. Readers must keep polling. */
     public RecentItems<Message> watch() {
         watchEndNanos = clock.nanoTime() + WATCH_DURATION_NANOS;
         return recentEvents;
@@ -42,7 +42,7 @@ public final class BrokerEvents {
         return watchEndNanos - clock.nanoTime() > 0;
     }
 
-    /** Returns whether events are watched or their exchange has bindings. Check this before building an event. */
+    /** Returns whether events are being polled, or the event exchange has bindings. Check before building an event. */
     public boolean hasSubscribers() {
         return isWatched()
                 || !definitions

@@ -35,7 +35,7 @@ final class SettingEvents {
         for (VhostName vhost : delta.vhostsCreated()) {
             events.add("vhost.created", fields(vhost));
         }
-        // A delta does not list updated vhosts, so compare the images.
+        // The delta does not list updated vhosts, so compare the old and new definitions.
         if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
             for (VhostDefinition vhost : after.vhosts().values()) {
                 VhostDefinition previous = before.vhost(vhost.name());

@@ -4,9 +4,9 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.DelayHeader;
 
-/** Routes a message with a delay to the exchange's {@link DelayQueue}, and all others according to the inner type. */
+/** Routes delayed messages to the exchange's {@link DelayQueue}, and all others according to {@code x-delayed-type}. */
 final class DelayTable implements BindingTable {
-    /** The exchange argument that specifies the inner type. */
+    /** The exchange argument that specifies how messages are routed, such as "direct" or "topic". */
     static final String TYPE_ARG = "x-delayed-type";
 
     private final String queue;

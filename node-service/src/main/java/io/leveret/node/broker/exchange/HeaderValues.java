@@ -26,7 +26,7 @@ final class HeaderValues {
         return isStringAndBytes ? Arrays.equals(toBytes(left), toBytes(right)) : strictEquals(left, right);
     }
 
-    /** Compares values including their types, as is done inside arrays and tables. */
+    /** Compares both value and type. Used for the elements of arrays and tables. */
     private static boolean strictEquals(@Nullable Object left, @Nullable Object right) {
         if (left instanceof List<?> a && right instanceof List<?> b) {
             return a.size() == b.size() && IntStream.range(0, a.size()).allMatch(i -> strictEquals(a.get(i), b.get(i)));
@@ -49,7 +49,7 @@ final class HeaderValues {
                 : BigDecimal.valueOf(number.longValue());
     }
 
-    /** Returns the bytes to hash. They must match across nodes and releases, or values would change queues. */
+    /** Returns the bytes to hash. The encoding must never change, or messages would be routed to different queues. */
     static byte[] toBytes(@Nullable Object value) {
         return value instanceof byte[] bytes ? bytes : format(value).getBytes(UTF_8);
     }

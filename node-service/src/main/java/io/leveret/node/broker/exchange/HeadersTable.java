@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bindings of a headers exchange. Compares a binding's arguments with a message's headers: {@code x-match} requires
  * {@code all} (the default) or {@code any} to match. Arguments starting with {@code x-} only count for
- * {@code all-with-x} and {@code any-with-x}. One without a value matches any value. Numbers are compared by value.
+ * {@code all-with-x} and {@code any-with-x}. An argument without a value matches any header value. Numbers are compared
+ * by value.
  */
 final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";

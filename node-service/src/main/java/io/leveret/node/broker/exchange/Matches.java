@@ -30,7 +30,7 @@ final class Matches {
         queues.add(name);
     }
 
-    /** Adds an exchange, but only once, because bindings may form a cycle. */
+    /** Queues an exchange for routing, unless it was already visited. Bindings may form a cycle. */
     void addExchange(String name) {
         if (visitedExchanges.add(name)) {
             pendingExchanges.add(name);

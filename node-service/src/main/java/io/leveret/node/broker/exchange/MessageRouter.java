@@ -17,7 +17,7 @@ public final class MessageRouter {
     /** The result of routing one message. The queue names are distinct, and in the order they were found. */
     public record Result(Set<String> queues, RouteDependency dependency) {}
 
-    /** Routes a message published to {@code start}. Other exchanges are looked up by name, and skipped if null. */
+    /** Routes a message published to {@code start}. {@code exchanges} looks up the others; missing ones are skipped. */
     public static Result route(Exchange start, RoutingInput input, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());

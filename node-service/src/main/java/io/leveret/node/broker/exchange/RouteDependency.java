@@ -1,6 +1,6 @@
 package io.leveret.node.broker.exchange;
 
-/** The message parts that a route depends on, which limit its reuse. Each constant includes those before it. */
+/** The parts of a message that its route depends on, for route caching. Each constant includes the earlier ones. */
 public enum RouteDependency {
     /** The route is the same for all messages, because it only involves fanout exchanges. */
     NOTHING,

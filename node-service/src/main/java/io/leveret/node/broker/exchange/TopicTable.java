@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * and {@code #} matches zero or more.
  *
  * <p>The sorted binding keys serve as a trie. A <i>path</i> is a key prefix in which each word is followed by a dot. A
- * search advances all matching paths together, word by word, so it always costs words times paths.
+ * search advances all matching paths together, word by word, so it takes O(words * paths) steps.
  */
 final class TopicTable implements BindingTable {
     private static final String ONE_WORD = "*";
@@ -48,7 +48,7 @@ final class TopicTable implements BindingTable {
         }
     }
 
-    /** Adds a path and its extensions by #, because # may match zero words. */
+    /** Adds a binding key prefix, and the longer prefixes that append "#" words, since "#" may match zero words. */
     private void addPath(@Nullable String path, Set<String> paths) {
         String next = path;
         while (next != null && paths.add(next)) {

@@ -21,7 +21,7 @@ public final class CodecException extends IllegalArgumentException {
         unsupportedValue = getMessage();
     }
 
-    /** Creates an exception for a version, type, tag or flag whose value only another release can have written. */
+    /** Creates an exception for an unsupported version, type, tag or flag, presumably written by another release. */
     public static CodecException unknown(String fieldName, int value) {
         return new CodecException(fieldName, value);
     }

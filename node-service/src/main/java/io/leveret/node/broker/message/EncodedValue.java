@@ -22,7 +22,7 @@ public final class EncodedValue {
         this.length = length;
     }
 
-    /** Returns a copy of this value, which must be a table, with the fields prepended and duplicates replaced. */
+    /** Returns a copy of this table value with the given fields prepended. They replace fields of the same name. */
     public EncodedValue withFields(Map<String, ?> fields) {
         if (bytes[offset] != 'F') {
             throw new IllegalStateException("not a table, but of type " + (char) bytes[offset]);

@@ -211,7 +211,7 @@ public final class FieldTableCodec {
         return Collections.unmodifiableMap(table);
     }
 
-    /** Reads a field name. One that is not valid UTF-8 is truncated, so that it still fits when it is encoded again. */
+    /** Reads a field name. A name that is not valid UTF-8 is truncated, so that it fits 255 bytes when re-encoded. */
     private static String readName(ByteBuffer in) {
         if (readText(in) instanceof String name) {
             return name;

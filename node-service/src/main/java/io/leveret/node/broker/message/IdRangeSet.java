@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * it is read concurrently. Pass a {@link #copy()} if the original will change later.
  */
 public final class IdRangeSet {
-    /** Array elements per range: the epoch and index of its first id, then those of its last id. */
+    /** Number of array elements per range: the epoch and index of its first id, then those of its last id. */
     static final int STRIDE = 4;
 
     private long[] ranges;
@@ -215,7 +215,7 @@ public final class IdRangeSet {
         return remainder;
     }
 
-    /** Returns up to {@code length} ranges from range {@code first}, to split a set across several messages. */
+    /** Returns up to {@code length} ranges, starting at range number {@code first}. Used to send a set in parts. */
     public IdRangeSet slice(int first, int length) {
         int sliceLength = Math.max(0, Math.min(length, count - first));
         IdRangeSet slice = new IdRangeSet(sliceLength);

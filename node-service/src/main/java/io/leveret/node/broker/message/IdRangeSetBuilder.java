@@ -9,7 +9,7 @@ import java.util.Arrays;
 public final class IdRangeSetBuilder {
     private static final int STRIDE = IdRangeSet.STRIDE;
     private static final int INITIAL_LENGTH = STRIDE;
-    /** Maximum length of an array that is reused for the next set. */
+    /** Maximum length of the array that the builder keeps for reuse after {@link #build}. */
     private static final int MAX_RETAINED_LENGTH = 8192 * STRIDE;
 
     private long[] ranges = new long[INITIAL_LENGTH];

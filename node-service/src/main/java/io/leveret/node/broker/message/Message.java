@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * and never modified. The same object is journalled, replicated and delivered.
  */
 public final class Message {
-    /** Minimum size of a shared body. A smaller one is cheaper to copy. */
+    /** Minimum size of a body that is sent to a node once for several queues. Smaller ones are cheaper to repeat. */
     private static final int MIN_SHARED_BYTES = 1 << 10;
 
-    /** Shared bodies are not batched on a link, so sharing must save at least this much. */
+    /** Minimum number of bytes that sharing a body must save, because shared bodies are sent without batching. */
     private static final long MIN_SAVED_BYTES = 16 << 10;
 
     private final String exchange;
@@ -47,7 +47,7 @@ public final class Message {
         this.publishId = publishId;
     }
 
-    /** Returns a copy with the given publish id, by which replicas detect a resend even of a transient message. */
+    /** Returns a copy with the given publish id, which lets replicas detect resends, even of transient messages. */
     public Message withPublishId(@Nullable PublishId id) {
         return new Message(exchange, routingKey, header, body, isPersistent, isShared, id);
     }
@@ -57,12 +57,12 @@ public final class Message {
         return new Message(exchange, routingKey, header, body, true, isShared, publishId);
     }
 
-    /** Returns whether the body should be {@link #asShared} if the message is routed to this many queues. */
+    /** Returns whether {@link #asShared} pays off when the message is routed to this many queues. */
     public boolean isWorthSharing(int queueCount) {
         return body.length >= MIN_SHARED_BYTES && (queueCount - 1L) * body.length >= MIN_SAVED_BYTES;
     }
 
-    /** Returns a copy whose body is sent over each link only once for all queues. This flag is not stored. */
+    /** Returns a copy whose body is sent to each node only once, rather than once per queue. The flag is not stored. */
     public Message asShared() {
         return new Message(exchange, routingKey, header, body, isPersistent, true, publishId);
     }
@@ -93,7 +93,7 @@ public final class Message {
         return isPersistent;
     }
 
-    /** Returns the id of the message's publish. Null outside of queues, and for a publish that is never resent. */
+    /** Returns the id used to deduplicate resends. Null outside of queues, and for a publish that is never resent. */
     public @Nullable PublishId publishId() {
         return publishId;
     }

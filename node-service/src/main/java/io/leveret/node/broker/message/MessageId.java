@@ -3,7 +3,7 @@ package io.leveret.node.broker.message;
 /**
  * Identifies a queue event, and the message that a publish event added. Ids increase in log order.
  *
- * @param epoch the leadership in which the event was appended: cluster generation (high 16 bits) and counter
+ * @param epoch the leader epoch in which the event was appended: cluster generation (high 16 bits) and counter
  * @param index 1, 2, 3 … within the epoch
  */
 public record MessageId(long epoch, long index) implements Comparable<MessageId> {

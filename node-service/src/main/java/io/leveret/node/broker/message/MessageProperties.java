@@ -21,7 +21,10 @@ public final class MessageProperties {
         index.index(raw);
     }
 
-    /** Wraps encoded properties, or throws {@link FieldTableException}. Those of accepted messages are valid. */
+    /**
+     * Wraps encoded properties. Throws {@link FieldTableException} if they are malformed, which cannot happen for a
+     * message that the broker has already accepted.
+     */
     public static MessageProperties of(byte[] header) {
         return new MessageProperties(header);
     }
@@ -97,7 +100,7 @@ public final class MessageProperties {
         return index.timestamp();
     }
 
-    /** Returns the raw bytes of the headers or of a string property, which need not be UTF-8. It must be present. */
+    /** Returns the raw bytes (not necessarily UTF-8) of the headers or a string property, which must be present. */
     public byte[] bytes(Property property) {
         return index.bytes(property);
     }

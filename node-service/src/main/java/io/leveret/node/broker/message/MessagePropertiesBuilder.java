@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Builds encoded message properties. Unchanged ones keep their bytes, because strings need not be UTF-8. */
+/** Builds encoded message properties. Unchanged properties are copied byte for byte, as they may not be UTF-8. */
 public final class MessagePropertiesBuilder {
     private final Map<Property, Object> values = new EnumMap<>(Property.class);
 
@@ -23,7 +23,7 @@ public final class MessagePropertiesBuilder {
         }
     }
 
-    /** Sets the headers. Null removes them, and an empty table is kept. */
+    /** Sets the headers. Null removes the property, whereas an empty map is encoded as an empty table. */
     public MessagePropertiesBuilder headers(@Nullable Map<String, ?> headers) {
         return set(Property.HEADERS, headers);
     }

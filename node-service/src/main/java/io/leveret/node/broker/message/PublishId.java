@@ -3,13 +3,13 @@ package io.leveret.node.broker.message;
 /**
  * Identifies a publish, so that a duplicate can be detected.
  *
- * @param node the number that the metadata assigned to the node the client is connected to
- * @param boot that node's boot number
- * @param channel identifies the channel; never reused within a boot
+ * @param node the numeric id of the node that the client is connected to
+ * @param boot identifies that node's process; increases with each restart
+ * @param channel identifies the channel; never reused within a process
  * @param number the sequence number within the channel, starting at 1
  */
 public record PublishId(int node, long boot, long channel, long number) {
-    /** Replaces the node number in the id of a dead letter. Real node numbers start at 1. */
+    /** The node number in the publish id of a dead-lettered message. Real node numbers start at 1. */
     public static final int DEAD_LETTER_NODE = 0;
 
     /**

@@ -66,7 +66,7 @@ public final class RecordReader {
         return new RecordReader(checksummed, 0, length);
     }
 
-    /** Appends an array, unless it is null. It must be read by one {@link #getRaw}, which does not copy it. */
+    /** Appends an array to the input, unless null. A single {@link #getRaw} must read all of it, without copying. */
     public RecordReader withTrailer(byte @Nullable [] trailingBytes) {
         if (trailingBytes != null) {
             trailer = trailingBytes;
@@ -95,7 +95,7 @@ public final class RecordReader {
         return unfetchedBytes + end - position;
     }
 
-    /** Ensures that the next {@code count} bytes are in the array. */
+    /** Ensures that the next {@code count} bytes are buffered. */
     private void require(long count) {
         if (count > end - position) {
             if (count > remaining()) {
@@ -149,7 +149,7 @@ public final class RecordReader {
         return ByteBuffer.wrap(bytes, start, Long.BYTES).getLong();
     }
 
-    /** Skips {@code count} bytes and returns their offset in the array, which this call may have replaced. */
+    /** Skips {@code count} bytes, and returns their offset in {@link #bytes}. May replace that array. */
     private int skip(int count) {
         require(count);
         int start = position;
@@ -173,7 +173,7 @@ public final class RecordReader {
         throw new CodecException("a number has more than 64 bits");
     }
 
-    /** Reads an element count. Rejects one above the remaining bytes, so corrupt input cannot exhaust memory. */
+    /** Reads an element count. Rejects a count above the remaining bytes, so corrupt input cannot exhaust memory. */
     public int getCount() {
         long value = getVarint();
         if (value < 0 || value > Math.min(remaining(), Integer.MAX_VALUE)) {

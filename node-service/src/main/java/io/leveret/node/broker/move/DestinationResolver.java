@@ -20,7 +20,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves the destination queues of a move's messages, and the limits of those queues. Not thread-safe. */
+/** Resolves the destination queues of the messages being moved, and the limits of those queues. Not thread-safe. */
 final class DestinationResolver {
     /** Connection id of a caller that has no connection, and so cannot use exclusive queues. */
     private static final String NO_CONNECTION = "";
@@ -75,7 +75,7 @@ final class DestinationResolver {
                         : DeadLetterConverter.asRejectedTo(destination, message, source, clock.currentTimeMillis()));
     }
 
-    /** Bypasses the exchanges, so that neither bindings nor a CC header add other queues. */
+    /** Routes directly to the named queue, so that neither bindings nor a CC header can add other queues. */
     private MoveRoute routeToQueue(String name, Message message) {
         if (QueueKind.of(name).isInternal()) {
             return MoveRoute.failed(message, "queue '" + name + "' is internal");

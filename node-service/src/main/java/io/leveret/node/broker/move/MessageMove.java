@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one move, in batches. A message is acked only after all its destinations have confirmed it, so after any failure
- * it is in the source queue, in the destinations, or in both.
+ * Moves messages from one queue to others, in batches. A message is acked only after all its destinations have
+ * confirmed it, so after any failure it is in the source queue, in the destinations, or in both.
  *
  * <pre>
  * take ──► publish ──► ack the confirmed ones ──► wait until the acks are committed ──┐
@@ -77,7 +77,7 @@ final class MessageMove {
         executor.execute(this::open);
     }
 
-    /** Cancels the move, but completes a published batch so that no message ends up in two queues. Thread-safe. */
+    /** Cancels the move. A batch in flight is completed first, so that no message is duplicated. Thread-safe. */
     void cancel() {
         executor.execute(() -> {
             isCancelled = true;
@@ -85,7 +85,7 @@ final class MessageMove {
         });
     }
 
-    /** May be called from any thread. */
+    /** Returns whether this move takes messages from the given queue. May be called from any thread. */
     boolean hasSource(QueueName queue) {
         return source.name().equals(queue);
     }
@@ -164,7 +164,7 @@ final class MessageMove {
         });
     }
 
-    /** Runs the step when the stage completes. A failure of either ends this move, and affects nothing else. */
+    /** Runs the step when the stage completes. If either fails, only this move is aborted. */
     private <T> void whenDone(CompletionStage<T> stage, Consumer<T> step) {
         stage.thenAcceptAsync(step, executor)
                 .whenCompleteAsync(

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks this node's running and recently finished moves, in memory only. May be called from any thread except an event
- * loop. Bound: {@link #MAX_RUNNING_MOVES} and {@link #MAX_TRACKED_MOVES}.
+ * Tracks this node's running and recently finished message moves, in memory only. May be called from any thread except
+ * an event loop. Holds at most {@link #MAX_TRACKED_MOVES} moves, and runs at most {@link #MAX_RUNNING_MOVES}.
  */
 public final class MessageMoveManager {
     private static final int MAX_RUNNING_MOVES = 8;
@@ -44,7 +44,7 @@ public final class MessageMoveManager {
     /**
      * Starts a move. The caller must have validated the request and the user's permissions.
      *
-     * @param loop preferably the loop of the source's leader, because messages are fetched one at a time
+     * @param loop preferably the event loop of the source queue's leader, because messages are fetched one at a time
      * @param permissionCheck called before each batch; returns the reason to stop the move, or null to continue
      * @throws BrokerException if the queue already has a running move, or this node has too many
      */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the progress of a move. Written by the move's executor; any thread may read the latest {@link #view}. */
 final class MoveCounters {
-    /** Maximum keys per map, as headers may name a different queue for every message. The rest share one entry. */
+    /** Maximum number of queues or reasons that are counted separately. Any further ones are counted as "(others)". */
     private static final int MAX_KEYS = 50;
 
     private final String id;

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Publishes the batches of a move. Once a queue is full or refuses a message, it receives no later messages, because
- * they would overtake that one. Owned by the publisher's executor.
+ * Publishes the batches of a message move. Once a queue is full or refuses a message, it receives no later messages,
+ * because they would overtake the refused message. Owned by the publisher's executor.
  */
 final class MoveSender {
     private final DestinationResolver resolver;
@@ -26,7 +26,7 @@ final class MoveSender {
     /** The queues that receive no more messages, each with the reason. */
     private final Map<QueueHandle, String> excludedQueues = new HashMap<>();
 
-    /** The fill level of each destination in this batch that has a length limit. */
+    /** The current length of each of this batch's destination queues that has a length limit. */
     private final Map<QueueHandle, FillLevel> fillLevels = new HashMap<>();
 
     MoveSender(DestinationResolver resolver, ConfirmAggregator confirms) {
@@ -34,7 +34,7 @@ final class MoveSender {
         this.confirms = confirms;
     }
 
-    /** The result for one delivery. The route has a failure unless all its queues have confirmed the message. */
+    /** The result of moving one message. The route holds a failure unless all its queues confirmed the message. */
     record SendResult(Delivery delivery, MoveRoute route) {}
 
     private record FillLevel(QueueSettings settings, long messages, long bytes) {
@@ -55,7 +55,7 @@ final class MoveSender {
                     .map(delivery -> resolver.resolve(delivery.message()))
                     .toList();
         } catch (StaleDefinitionsException e) {
-            // Ignore a failure: the retry waits again.
+            // Retry once the definitions are up to date. If the wait fails, the retry simply waits again.
             return resolver.publishPath()
                     .whenCurrent()
                     .handle((current, failure) -> batch)

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Fetches messages from one leader of a queue, like basic.get. A consumer would not work: an exclusive or single active
  * consumer would lock it out, and cancelling it would delete an auto-delete queue.
  *
- * <p>Owned by its executor. Bound: one batch of messages, and one id per unacked message.
+ * <p>Owned by its executor. Holds at most one batch of messages, and one id per unacked message.
  */
 final class MoveSource implements Subscriber {
     /** Maximum messages per batch. Each batch waits for two commits, so a large batch amortises that cost. */
@@ -64,7 +64,7 @@ final class MoveSource implements Subscriber {
         return Objects.requireNonNull(subscription, "not open");
     }
 
-    /** Whether the leader has changed, in which case all unacked messages are ready again. */
+    /** Whether the queue's leader has changed, in which case all unacked messages have been requeued. */
     boolean isLeaderGone() {
         return isLeaderGone;
     }
@@ -116,7 +116,10 @@ final class MoveSource implements Subscriber {
         return ids.build();
     }
 
-    /** Requeues the unacked messages in place, without the redelivered flag or a count towards the delivery limit. */
+    /**
+     * Requeues the unacked messages at their original positions. They are not flagged as redelivered, and do not count
+     * towards the delivery limit.
+     */
     void close(Runnable onClosed) {
         batch.clear();
         if (subscription == null) {

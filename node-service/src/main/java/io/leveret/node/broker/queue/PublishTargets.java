@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tracks the queues to notify when a publisher closes. Not thread-safe. Bound: twice the peak number of those queues
- * that exist at the same time.
+ * Tracks the queues to notify when a publisher closes. Not thread-safe. Deleted queues are pruned whenever the set has
+ * doubled in size.
  */
 public final class PublishTargets {
     private static final int MIN_PRUNE_THRESHOLD = 16;

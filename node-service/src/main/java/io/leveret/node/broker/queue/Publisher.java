@@ -17,13 +17,14 @@ public interface Publisher {
 
     /**
      * Whether another publisher resends the publishes that are unconfirmed when this one closes. If so, a queue without
-     * a leader drops them, because they would otherwise arrive after the resent copies, unmarked.
+     * a leader drops the originals, which would otherwise arrive after the resent copies without being flagged as
+     * redelivered.
      */
     default boolean isResentByOthers() {
         return false;
     }
 
-    /** Called every second while this publisher has pending publishes to a stalled queue. */
+    /** Called every second while this publisher has pending publishes to a queue without a responsive leader. */
     default void onQueueStalled() {}
 
     /**

@@ -24,7 +24,7 @@ public interface QueueHandle {
         return false;
     }
 
-    /** Publishes a message. Called on the publisher's executor. One result follows, possibly during this call. */
+    /** Publishes a message, on the publisher's executor. The result is reported once, possibly during this call. */
     void publish(Publisher publisher, long number, Message message);
 
     /**
@@ -50,8 +50,8 @@ public interface QueueHandle {
     void onPublisherClosed(Publisher publisher);
 
     /**
-     * Reports that these dead letters, and all before {@code floor}, have permanently left their source queue and will
-     * not be resent. Called on the publisher's executor. The report may be lost.
+     * Reports that the given dead-lettered messages, and all with ids below {@code floor}, have permanently left their
+     * source queue and will not be resent. Called on the publisher's executor. The report may be lost.
      */
     void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
 
@@ -62,7 +62,7 @@ public interface QueueHandle {
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options);
 
     /**
-     * Fetches one message for a passive subscription, and delivers it before the stage completes. The result is the
+     * Fetches one message for a basic.get subscription, and delivers it before the stage completes. The result is the
      * number of ready messages remaining, or -1 if the queue was empty.
      */
     CompletionStage<Long> get(Subscription subscription);
@@ -70,8 +70,8 @@ public interface QueueHandle {
     CompletionStage<QueueCounts> counts();
 
     /**
-     * Returns the consumers' demand, without counting as use of the queue. If this node is the leader, the callback
-     * runs once on the queue's executor when the last consumer with a non-negative priority has left.
+     * Returns whether consumers are waiting. Does not reset the queue's expiry. If this node is the leader, the
+     * callback runs once on the queue's executor when the last consumer with a non-negative priority has left.
      */
     CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
 

@@ -57,7 +57,7 @@ public record QueueSettings(
         return of(queue.arguments(), policy, queue.type());
     }
 
-    /** Derives the settings of an ordinary queue from the given arguments and policy. */
+    /** Derives the settings of a non-internal queue from the given arguments and policy. */
     public static QueueSettings of(Map<String, Object> args, Map<String, Object> policy) {
         return of(args, policy, QueueType.declaredBy(args));
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a queue's statistics, taken on its executor. Counters start at zero with each leadership.
+ * A snapshot of a queue's statistics, taken on its executor. Counters restart from zero when the leader changes.
  *
  * @param pendingDeadLetters dead letters that their target queues have not yet accepted; they count as unacked
  * @param headTimestamp the timestamp property of the oldest message, as set by its publisher; null if it has none, or

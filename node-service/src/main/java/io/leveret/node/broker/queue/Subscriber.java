@@ -8,15 +8,15 @@ public interface Subscriber {
     SerialExecutor executor();
 
     /**
-     * Returns false while the consumer's socket or link is full. This is only a hint, and {@link Subscription#resume}
-     * must be called when it is writable again. May be called from any thread.
+     * Returns false while the consumer's socket or inter-node link is full. This is only a hint, and
+     * {@link Subscription#resume} must be called when it is writable again. May be called from any thread.
      */
     boolean isWritable();
 
     /** Delivers a message. Numbers start at 1, and identify the delivery in {@link Subscription#settle}. */
     void deliver(long number, Message message, boolean isRedelivered);
 
-    /** Whether {@link #onMessageId} must precede each delivery. Read once, when the leader opens the subscription. */
+    /** Whether {@link #onMessageId} must be called for each delivery. Read once, when the subscription is opened. */
     default boolean needsMessageIds() {
         return false;
     }

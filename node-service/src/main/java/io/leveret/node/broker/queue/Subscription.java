@@ -16,7 +16,8 @@ public interface Subscription {
 
     /**
      * Requests the message id of each delivery, so that transactional acks survive a leader change
-     * ({@link QueueHandle#settle}). Completes when the ids of all earlier deliveries have arrived, or no longer can.
+     * ({@link QueueHandle#settle}). Completes when the ids of all earlier deliveries have arrived, or can no longer
+     * arrive.
      */
     CompletionStage<Void> requestMessageIds();
 
@@ -35,7 +36,7 @@ public interface Subscription {
     /** Resumes deliveries after {@link #pause}, or when the socket is writable again. */
     void resume();
 
-    /** Stops deliveries permanently. Unsettled ones may still be settled. */
+    /** Stops deliveries permanently. Messages that were already delivered can still be acked or rejected. */
     void cancel();
 
     /** Stops deliveries permanently, and requeues the unsettled ones. */

@@ -18,22 +18,22 @@ public final class BrokerException extends RuntimeException {
 
     /** The category of a refusal. Each corresponds to one AMQP reply code. */
     public enum Kind {
-        /** 404, closes the channel. */
+        /** Reply code 404. Closes the channel. */
         NOT_FOUND,
-        /** 403, closes the channel. */
+        /** Reply code 403. Closes the channel. */
         ACCESS_REFUSED,
-        /** 405, closes the channel. */
+        /** Reply code 405. Closes the channel. */
         RESOURCE_LOCKED,
-        /** 406, closes the channel. */
+        /** Reply code 406. Closes the channel. */
         PRECONDITION_FAILED,
 
-        /** 503, closes the connection. */
+        /** Reply code 503. Closes the connection. */
         COMMAND_INVALID,
-        /** 530, closes the connection. */
+        /** Reply code 530. Closes the connection. */
         NOT_ALLOWED,
-        /** 506, closes the channel: a limit is reached. */
+        /** A limit was reached. Reply code 506; closes the channel. */
         RESOURCE_ERROR,
-        /** 541, closes the connection: the cluster did not respond. */
+        /** The cluster did not respond. Reply code 541; closes the connection. */
         INTERNAL_ERROR
     }
 }

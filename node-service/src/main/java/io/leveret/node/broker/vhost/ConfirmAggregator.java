@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Publisher for sources other than client channels. Aggregates the results from all destination queues into one per
  * message: the list of queues that refused it, which is empty for a confirm. Owned by its executor.
  *
- * <p>Bound: the caller accounts for the messages. A message for several queues waits until memory for its copies is
- * reserved in {@link PublishMemory}, and later messages wait behind it.
+ * <p>The caller must limit the memory used by its messages. A message routed to several queues waits until memory for
+ * its copies is reserved in {@link PublishMemory}, and later messages wait behind it.
  */
 public final class ConfirmAggregator implements Publisher {
     private final SerialExecutor executor;
@@ -33,13 +33,13 @@ public final class ConfirmAggregator implements Publisher {
     private final Map<Long, InFlightCopy> inFlight = new HashMap<>();
     private final PublishTargets targets = new PublishTargets();
     private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>(0);
-    /** Created lazily on the first fanout, because every queue leader has a dead-letter publisher. */
+    /** Created on the first publish to several queues, since each queue has an aggregator and few need this. */
     private @Nullable PublishMemory memory;
 
     private @Nullable CompletableFuture<Void> reservation;
     private long lastNumber;
     private long lastStalledNumber;
-    /** The copy that last failed to move to the stalled pool. Retried first, to avoid a scan per stalled queue. */
+    /** The publish that last did not fit into the memory quota for stalled queues. Retried first, to avoid scans. */
     private long firstUnmovedNumber;
 
     private boolean isSending;
@@ -86,7 +86,7 @@ public final class ConfirmAggregator implements Publisher {
         sendWaiting();
     }
 
-    /** Guards against reentry, because a queue may respond, and the caller publish again, during a send. */
+    /** Sends the waiting messages. Not reentrant: a queue may respond during a send, and trigger a new publish. */
     private void sendWaiting() {
         if (isSending) {
             return;
@@ -105,7 +105,7 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** If this returns false, {@link #sendWaiting} runs again when the copies are reserved or a queue responds. */
+    /** Reserves memory for a message's copies. On false, {@link #sendWaiting} is called again later. */
     private boolean tryReserve(RoutedMessage routed) {
         if (routed.destinationCount() <= 1) {
             return true;
@@ -202,8 +202,8 @@ public final class ConfirmAggregator implements Publisher {
     }
 
     /**
-     * Notifies the queues once the waiting messages are sent. If another publisher will resend them, drops them
-     * instead, and ignores outstanding responses.
+     * Closes the publisher, and notifies its queues once the waiting messages are sent. If another publisher will
+     * resend the messages, they are dropped instead, and outstanding responses are ignored.
      */
     public void close() {
         if (isResentByOthers) {

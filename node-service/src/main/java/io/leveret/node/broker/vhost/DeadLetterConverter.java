@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterConverter {
     private DeadLetterConverter() {}
 
-    /** The queue in which a message died, and the message with its original exchange and routing key. */
+    /** The queue that a dead letter came from, and the message with its original exchange and routing key. */
     public record RequeueTarget(String queue, Message message) {}
 
     /** Converts a message as if it had been rejected. Returns null if the queue has no dead-letter exchange. */
@@ -37,8 +37,8 @@ public final class DeadLetterConverter {
     }
 
     /**
-     * Reverses the most recent death in a queue other than the current one, or returns null if {@code x-death} names
-     * none. The headers are kept, so that consumers can count the attempts.
+     * Finds the last queue, other than the current one, that dead-lettered the message, or returns null if
+     * {@code x-death} names none. The headers are kept, so that consumers can count the attempts.
      */
     public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
         for (Object entry : deathEntries(deadLetter)) {
@@ -71,7 +71,7 @@ public final class DeadLetterConverter {
         }
     }
 
-    /** Returns the value if it is a valid name, or else the default. Publishers can put anything in the header. */
+    /** Returns a header value if it is a valid name, or else the default. Publishers can set arbitrary values. */
     private static String nameOrDefault(@Nullable Object value, String defaultName) {
         return value instanceof String text && ShortString.fits(text) ? text : defaultName;
     }

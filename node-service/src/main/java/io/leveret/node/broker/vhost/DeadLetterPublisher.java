@@ -50,7 +50,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(16);
-    /** Delay before targets are notified that dead letters have left their source, and can discard the ids. */
+    /** Delay before notifying target queues that they no longer need to deduplicate committed dead letters. */
     private static final long NOTIFY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int NOTIFY_BATCH_SIZE = 256;
@@ -62,17 +62,17 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private final ConfirmAggregator confirms;
     /** The target queues of each dead letter whose removal from the source is not yet committed. */
     private final Map<MessageId, List<QueueHandle>> targetsById = new HashMap<>();
-    /** Per target, the dead letters that have left their source but have not been reported to it yet. */
+    /** Per target queue, the dead letters whose removal from the source queue has not been reported yet. */
     private final Map<QueueHandle, IdRangeSetBuilder> unreported = new LinkedHashMap<>();
 
-    /** Unroutable dead letters that wait for this node to catch up with the cluster. They count as in flight. */
+    /** Unroutable dead letters to retry once this node has the latest definitions. They count as in flight. */
     private final List<InFlightLetter> awaitingCatchUp = new ArrayList<>();
 
-    /** Dead letters that wait for current definitions. They count as in flight. */
+    /** Dead letters held back while this node's definitions may be stale. They count as in flight. */
     private final ArrayDeque<InFlightLetter> waiting = new ArrayDeque<>();
 
     private boolean isCatchingUp;
-    /** The image that {@link #target} was computed from. Weak, so that idle queues do not retain old images. */
+    /** The definitions that {@link #target} was computed from. Weak, so idle queues do not retain old versions. */
     private WeakReference<DefinitionsImage> cachedImage = new WeakReference<>(null);
 
     private @Nullable DeadLetterTarget target;
@@ -101,7 +101,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         isInDeadLetterCall = false;
     }
 
-    /** Logs at each power of two, so that a flood does not fill the log. */
+    /** Logs only when the number of drops reaches a power of two, so that a flood does not fill the log. */
     @Override
     public void onRefusedPublishDropped() {
         if (Long.bitCount(++droppedCount) == 1) {
@@ -134,7 +134,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
             try {
                 route(next);
             } catch (StaleDefinitionsException e) {
-                // Ignore a failure: the retry waits again.
+                // A failure can be ignored, because sendWaiting() waits again if the definitions are still stale.
                 services.definitions()
                         .whenCurrent()
                         .whenComplete((ignored, failure) -> executor.execute(this::sendWaiting));
@@ -177,7 +177,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     /**
-     * Catches up with the cluster once before dead letters count as unroutable, because another node may just have
+     * Fetches the latest definitions and retries the unroutable dead letters, because another node may just have
      * declared the exchange, queue or binding. One request covers all waiting dead letters.
      */
     private void catchUpAndRetry(VirtualHost vhost) {
@@ -191,7 +191,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
                         return;
                     }
                     for (InFlightLetter letter : batch) {
-                        // A failed read is inconclusive, so retry it later.
+                        // If fetching the definitions failed, the dead letter may yet be routable, so retry later.
                         letter.isCaughtUp = failure == null;
                         if (letter.isCaughtUp) {
                             send(letter);

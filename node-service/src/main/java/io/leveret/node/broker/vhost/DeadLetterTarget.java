@@ -19,7 +19,7 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
     /** Returns the target of a queue, or null if it has no dead-letter exchange. */
     public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
         String exchange = stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
-        // A catch-all policy must not dead-letter the copies that are meant for a passive cluster.
+        // A standby queue holds copies for a passive cluster, which a catch-all policy must not dead-letter.
         return exchange == null || queue.kind() == QueueKind.STANDBY
                 ? null
                 : new DeadLetterTarget(

@@ -35,13 +35,13 @@ final class DeathHeaders {
     /** A message prepared for the dead-letter exchange, with its {@code x-death} entries, most recent first. */
     record DeadLetter(Message message, List<Death> deaths) {}
 
-    /** One entry of {@code x-death}: its fields, and the value to write, which preserves an existing encoding. */
+    /** One entry of {@code x-death}: its decoded fields, and the value to write back, in its original encoding. */
     record Death(Map<String, @Nullable Object> fields, Object encoded) {
         List<@Nullable Object> queueAndReason() {
             return Arrays.asList(fields.get("queue"), fields.get("reason"));
         }
 
-        /** Returns this existing entry with the given count, unless it already has one. */
+        /** Returns this entry with a count field added. Unchanged if it already has one, or the count is 1. */
         Death withCount(long count) {
             if (count == 1 || fields.containsKey(COUNT)) {
                 return this;
@@ -98,7 +98,7 @@ final class DeathHeaders {
         }
     }
 
-    /** Returns the queues that would form a cycle: the message has been in them, and was not rejected since. */
+    /** Returns the queues that would form a dead-letter cycle: those visited since the message was last rejected. */
     static List<String> findCycles(DeadLetter deadLetter, Reason cause, List<String> queues) {
         return reasonName(cause).equals(REJECTED)
                 ? List.of()
@@ -183,7 +183,7 @@ final class DeathHeaders {
             if (Objects.equals(entry.get("queue"), existing.get("queue"))
                     && Objects.equals(entry.get("reason"), existing.get("reason"))) {
                 long count = existing.get(COUNT) instanceof Number number ? number.longValue() : 1;
-                // A matching entry came with the message, so it is already encoded.
+                // An existing entry was parsed from the message's headers, so the cast is safe.
                 EncodedValue updated = ((EncodedValue) deaths.remove(i).encoded()).withFields(Map.of(COUNT, count + 1));
                 deaths.add(0, new Death(existing, updated));
                 return;

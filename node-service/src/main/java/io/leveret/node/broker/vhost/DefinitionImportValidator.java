@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Validates exchanges, queues and bindings from a definitions file, mostly like declarations. Deterministic. */
+/** Validates the exchanges, queues and bindings of an imported definitions file. Deterministic. */
 public final class DefinitionImportValidator {
     private DefinitionImportValidator() {}
 

@@ -35,7 +35,7 @@ final class DefinitionSubmitter {
                 .exceptionallyCompose(error -> failed(translate(error)));
     }
 
-    /** Waits until the definitions reach all nodes. An object that already exists here may still be propagating. */
+    /** Waits until all nodes have this node's definitions. An object that exists locally may not have reached them. */
     CompletionStage<Void> awaitPropagation() {
         return translateFailure(definitions.whenPropagated());
     }

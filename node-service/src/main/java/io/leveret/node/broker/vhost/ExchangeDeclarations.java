@@ -166,7 +166,7 @@ final class ExchangeDeclarations {
             return refused(BrokerException.Kind.PRECONDITION_FAILED, invalid.get());
         }
         if (source == null && !involvesDefaultExchange(binding)) {
-            // This node may be lagging. Once it has caught up, the binding's arguments can be validated too.
+            // This node may not have seen the source exchange yet. Fetch the latest definitions, and validate again.
             return definitions
                     .fetchLatest()
                     .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)))

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the exclusive queues of each local connection, so that they can be deleted with it without scanning all
  * queues. A name is registered before its declaration is submitted, so the queue is found even if the response is late
- * or lost. Thread-safe. Bound: twice a connection's peak number of queues.
+ * or lost. Thread-safe. Tracks at most twice a connection's peak number of queues.
  */
 final class ExclusiveQueues {
     private static final int MIN_PRUNE_THRESHOLD = 16;
@@ -43,7 +43,7 @@ final class ExclusiveQueues {
                 && refusal.kind() != BrokerException.Kind.INTERNAL_ERROR;
     }
 
-    /** Removes the owner. The stage completes with its queues once none of its declarations is pending. */
+    /** Stops tracking a connection. Completes with its exclusive queues once its declarations have finished. */
     CompletionStage<Set<QueueName>> remove(String owner) {
         OwnedQueues owned = byOwner.remove(owner);
         return owned == null
@@ -64,9 +64,9 @@ final class ExclusiveQueues {
         return deletions.get(queue);
     }
 
-    /** The queues of one owner. Modified only under the lock of its map entry, or after its removal. */
+    /** The exclusive queues of one connection. Modified only within {@code byOwner.compute}, or after removal. */
     private final class OwnedQueues {
-        /** Per queue, completes with whether its declarations are resolved; false if one may still take effect. */
+        /** Per queue, a future that yields true if its declarations are final, or false if one may still apply. */
         private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
 
         private int pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -88,7 +88,7 @@ final class ExclusiveQueues {
         }
     }
 
-    /** Returns the number of queue names tracked for an owner. */
+    /** Returns the number of queue names tracked for a connection. */
     int trackedCount(String owner) {
         OwnedQueues owned = byOwner.get(owner);
         return owned == null ? 0 : owned.names.size();

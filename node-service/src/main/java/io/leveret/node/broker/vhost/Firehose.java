@@ -32,7 +32,7 @@ public final class Firehose {
         this.publisher = publisher;
     }
 
-    /** Identifies the traced client. The channel is 0 for an HTTP request or a bridge. */
+    /** Identifies the traced client. The channel is 0 for an HTTP request, a shovel or a federation link. */
     public record TraceContext(String connection, int channel, String user) {}
 
     /** Whether tracing is on. Cheap enough to call for every message. */
@@ -40,7 +40,7 @@ public final class Firehose {
         return definitions.image().vhostSettings(vhost).isTraced();
     }
 
-    /** Traces a publish. As in RabbitMQ, a reply address is listed as a queue. */
+    /** Traces a publish. As in RabbitMQ, direct reply-to addresses are listed among the routed queues. */
     void tracePublish(TraceContext context, RoutedMessage routed) {
         Message message = routed.message();
         Map<String, Object> headers = headers(context, message);
@@ -90,7 +90,7 @@ public final class Firehose {
         }
     }
 
-    /** Encodes the trace headers. Omits the message's properties if two more levels would nest them too deeply. */
+    /** Encodes the trace headers. Omits the message's properties if embedding them exceeds the nesting limit. */
     private static byte[] encodeHeaders(Map<String, Object> headers) {
         try {
             return MessageProperties.builder().headers(headers).toBytes();
@@ -100,7 +100,7 @@ public final class Firehose {
         }
     }
 
-    /** Truncates the key to a short string, which a long name with its prefix may exceed. */
+    /** Truncates the routing key to the AMQP limit of 255 bytes, which a prefixed name may exceed. */
     private static String truncate(String routingKey) {
         String key = routingKey;
         while (!ShortString.fits(key)) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Registry of the local channels that consume direct replies. Thread-safe. Bound: one entry per open channel. */
+/** Registry of the local channels that use direct reply-to, with at most one entry per channel. Thread-safe. */
 public final class LocalReplies implements ReplyRoutes {
     private final Randomness randomness;
     private final IntSupplier nodeNumber;

@@ -17,21 +17,22 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link Use#PUBLISHES} is charged once for each message, and for its copies if it goes to few queues.
  * <li>{@link Use#COPIES} is charged for the copies of a fanout, before they are created. If both shared one budget,
  *     publishers that hold a body and wait for its copies could deadlock.
- * <li>{@link Use#STALLED} takes over publishes that make no progress, so that they do not delay other publishers.
+ * <li>{@link Use#STALLED} is charged instead for publishes that make no progress, so that they do not delay other
+ *     publishers.
  * </ul>
  *
- * <p>Owned by the publisher's executor. Bound: one waiting reservation for each channel.
+ * <p>Owned by the publisher's executor. At most one reservation is waiting per channel.
  */
 public final class PublishMemory {
-    /** The granularity at which messages are reported to the pool. */
+    /** Memory use is reported to the pool in steps of this size. */
     public static final int STEP_BYTES = 16 << 10;
 
-    /** Heap used by one unconfirmed copy at its origin and its leader, measured with a class histogram. */
+    /** Measured heap use per unconfirmed copy of a message, on the client's node and the queue leader. */
     static final int COPY_OVERHEAD_BYTES = 400;
 
     /**
-     * A shared body takes no memory per copy, but each queue writes it. Charging this fraction bounds the disk backlog of all
-     * fanouts, which would otherwise outlast the publish deadline.
+     * Copies share one body in memory, but each queue writes it to disk. Charging a fraction of the body per copy
+     * limits the disk backlog of fanouts, which could otherwise make publishes time out.
      */
     private static final int WRITE_COST_DIVISOR = 16;
 
@@ -76,8 +77,8 @@ public final class PublishMemory {
     }
 
     /**
-     * Reserves the {@link #copyCost} of a fanout, in FIFO order; {@link #charge} must follow. Returns null if reserved
-     * immediately, or else a future that completes on the executor and may be cancelled there.
+     * Reserves memory for a message's copies, in FIFO order; {@link #charge} must follow. Returns null if reserved
+     * immediately, or else a future, which is completed and may be cancelled on the publisher's executor.
      */
     public @Nullable CompletableFuture<Void> reserveCopies(long bytes) {
         if (!isClaiming && waiters.isEmpty() && claim(bytes)) {
@@ -124,7 +125,7 @@ public final class PublishMemory {
         }
     }
 
-    /** Withdraws a waiter. One whose grant is already in flight stays until {@link #onGranted} releases its bytes. */
+    /** Removes a cancelled request. If its memory was already granted, {@link #onGranted} releases it instead. */
     private void onCancelled(Waiter waiter) {
         if (!isClaiming || !waiter.equals(waiters.peek())) {
             waiters.remove(waiter);
@@ -136,15 +137,15 @@ public final class PublishMemory {
     }
 
     /**
-     * Charges a publish that is about to be sent. {@code messageBytes} is 0 if the caller accounts for the message
-     * elsewhere, and {@code isReserved} means that {@link #reserveCopies} was called for it.
+     * Accounts for the memory of a publish that is about to be sent. {@code messageBytes} is 0 if the caller accounts
+     * for the message elsewhere. {@code isReserved} means that {@link #reserveCopies} was called for it.
      */
     public Charge charge(int messageBytes, RoutedMessage routed, boolean isReserved, boolean isStalled) {
         Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.destinationCount(), isReserved);
         activeBytes += isReserved ? messageBytes : charge.bytes();
         int bodyBytes = routed.message().body().length;
         if (bodyBytes > MessagePool.SMALL_BYTES && stalledSurplus() >= bodyBytes) {
-            charge.markStalled(); // the body was already charged as stalled
+            charge.markStalled(); // the body already counts against the quota for stalled queues
         } else if (isStalled) {
             charge.moveToStalled();
         }
@@ -152,14 +153,14 @@ public final class PublishMemory {
         return charge;
     }
 
-    /** Charges a request that has no message, such as the acks of a transaction. */
+    /** Accounts for the memory of a request that has no message, such as the acks of a transaction. */
     public Charge charge(int bytes) {
         activeBytes += bytes;
         syncWithPool();
         return new Charge(bytes, 0, 1, false);
     }
 
-    /** Returns the share that an incoming body is charged to. {@link #onBodyReserved} must follow. */
+    /** Returns the memory quota in which to reserve an incoming body. {@link #onBodyReserved} must follow. */
     public MessagePool.Share bodyShare(boolean isStalled) {
         return (isStalled ? stalledShare : activeShare).share();
     }
@@ -169,7 +170,7 @@ public final class PublishMemory {
         addBody(bytes, isStalled);
     }
 
-    /** Releases a body. Its memory stays reserved until {@link #syncWithPool}, so the publish can take it over. */
+    /** Releases a received body. The memory stays reserved until {@link #syncWithPool}, for its publish to reuse. */
     public void releaseBody(int bytes, boolean isStalled) {
         addBody(-bytes, isStalled);
     }
@@ -182,7 +183,7 @@ public final class PublishMemory {
         }
     }
 
-    /** Moves an incomplete body to {@link Use#STALLED}. Returns false if that is full. */
+    /** Moves a partly received body to the {@link Use#STALLED} quota. Returns false if that quota is full. */
     public boolean moveBodyToStalled(int bytes) {
         boolean fits = pool.fitsIntoStalled(bytes);
         if (fits) {
@@ -199,7 +200,7 @@ public final class PublishMemory {
         syncWithPool();
     }
 
-    /** Reports the current charges to the pool. */
+    /** Reports this publisher's current memory use to the node's pool. */
     public void syncWithPool() {
         if ((stalledBytes | copyBytes | stalledShare.reservedBytes() | copiesShare.reservedBytes()) == 0) {
             activeShare.resize(activeBytes + retainedBytes);
@@ -208,7 +209,7 @@ public final class PublishMemory {
         }
     }
 
-    /** Stops batching and reports exact charges from now on, because the number of closed publishers is unbounded. */
+    /** Reports exact memory use from now on. Otherwise the rounding of many closed publishers would add up. */
     public void close() {
         activeShare.stopBatching();
         copiesShare.stopBatching();
@@ -217,7 +218,7 @@ public final class PublishMemory {
     }
 
     private void syncAllUses() {
-        // A body that was charged as stalled remains so while its channel is suspended.
+        // A body counted against the quota for stalled queues stays there while its channel is suspended.
         long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
         stalledShare.resize(stalledBytes + retainedAsStalled);
         activeShare.resize(activeBytes + retainedBytes - retainedAsStalled);
@@ -246,7 +247,7 @@ public final class PublishMemory {
         return activeBytes + copyBytes + stalledBytes >= STEP_BYTES && pool.isOverLimit(Use.STALLED);
     }
 
-    /** The memory charged for one publish. It shrinks with each response, so a slow queue holds only its own copy. */
+    /** The memory accounted to one publish. Each queue's response releases that queue's copy of the message. */
     public final class Charge {
         private final int messageBytes;
         private final int bytesPerCopy;
@@ -286,7 +287,7 @@ public final class PublishMemory {
             syncWithPool();
         }
 
-        /** Moves the charge to {@link Use#STALLED}, or returns false if that is full. Idempotent. */
+        /** Moves this memory to the {@link Use#STALLED} quota, or returns false if that is full. Idempotent. */
         public boolean moveToStalled() {
             if (!isStalled && pool.fitsIntoStalled(bytes())) {
                 markStalled();

@@ -32,7 +32,7 @@ public final class PublishPath {
     private final PublishServices services;
     private final @Nullable UserContext user;
 
-    /** The exchange for which the write permission was checked in this batch. */
+    /** The exchange whose write permission has been checked, cached until {@link #endBatch}. */
     private @Nullable String allowedExchange;
 
     private PermissionChecker.RoutingKeyChecker allowedKeys = key -> {};
@@ -46,7 +46,7 @@ public final class PublishPath {
     /** Assigns each copy of a message the sequence number under which its result is reported. */
     @FunctionalInterface
     public interface SequenceAssigner {
-        /** Returns the sequence number for the copy sent to a queue, which is null for a direct reply. */
+        /** Returns the sequence number for the copy sent to {@code queue}. The queue is null for a direct reply. */
         long numberFor(@Nullable QueueHandle queue, Message message);
     }
 
@@ -85,7 +85,7 @@ public final class PublishPath {
     public RoutedMessage admit(Message message, QueueHandle queue) {
         endBatch();
         checkSize(message);
-        routingImage(); // the handle may belong to a queue that another node has replaced
+        routingImage(); // throws if the definitions are stale, since another node may have replaced the queue
         checkPermissions("", queue.name().value());
         checkProperties(message);
         return new RoutedMessage(message, List.of(queue));
@@ -110,7 +110,7 @@ public final class PublishPath {
         return source.has(Rule.STANDBY_COPY) ? router.withStandbyQueue(routed) : routed;
     }
 
-    /** Whether a message whose body has not arrived yet would go to a stalled queue. Only a hint; validates nothing. */
+    /** Predicts from its header whether a message will go to a queue whose leader is unavailable. Only a hint. */
     public boolean isDestinationStalled(Message headerOnly) {
         try {
             return router.route(headerOnly, router.definitions().image(), false).isStalled();
@@ -128,7 +128,7 @@ public final class PublishPath {
         return image;
     }
 
-    /** Completes when stale definitions are current again, or fails with a {@link BrokerException}. */
+    /** Completes when this node's definitions are up to date again, or fails with a {@link BrokerException}. */
     public CompletionStage<?> whenCurrent() {
         return DefinitionSubmitter.whenCurrent(router.definitions());
     }
@@ -186,8 +186,8 @@ public final class PublishPath {
     }
 
     /**
-     * Traces, counts and sends a message. Called on the publisher's executor, even for an unroutable message.
-     * {@link RoutedMessage#destinationCount} results follow, possibly during this call.
+     * Traces, counts and sends a message. Must be called on the publisher's executor, even if it is unroutable. The
+     * publisher receives one result per destination, possibly during this call.
      */
     public void send(Publisher publisher, SequenceAssigner assigner, RoutedMessage routed, boolean isRedelivered) {
         List<QueueHandle> queues = routed.queues();
@@ -197,7 +197,7 @@ public final class PublishPath {
         if (source.has(Rule.STATISTICS)) {
             requireNonNull(user).counts.recordPublish(vhost, message.exchange(), queues.size());
         }
-        // A shovel that moves traces within their vhost would otherwise create a feedback loop.
+        // Do not trace a trace message that a shovel republishes, because that could loop forever.
         if (source.has(Rule.TRACING)
                 && firehose.isEnabled()
                 && !(source == PublishSource.BRIDGE && Firehose.isTrace(message))) {

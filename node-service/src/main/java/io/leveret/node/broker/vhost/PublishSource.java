@@ -14,21 +14,24 @@ import java.util.List;
 
 /** The sources from which a message can enter a queue, each with the rules that {@link PublishPath} applies to it. */
 public enum PublishSource {
-    /** A client channel. Its connection checks alarms and the size, because it must stop before reading a body. */
+    /** A client channel. The connection itself checks alarms and the message size, before it reads a body. */
     CLIENT(Rule.values()),
     /** The HTTP API. Blocked by alarms, unlike in RabbitMQ, so that scripts cannot fill the disk. */
     HTTP(Rule.values()),
-    /** A shovel or federation link. Its messages were already accepted, and a remote source limits their size. */
+    /** A shovel or federation link. The source broker has already checked the size and properties. */
     BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
-    /** A shovel from another cluster's standby queue. Its messages are not copied again, which would create a loop. */
+    /** A shovel from another cluster's standby queue. Bypasses the local standby queue, to avoid a loop. */
     STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
     /** A migrating or federated queue. Its messages keep their exchange and routing key, but bypass local exchanges. */
     QUEUE_LINK(LEASE, PERMISSIONS, ALARMS, TRACING),
-    /** A move of messages that are already in the vhost. The user's permissions are checked for each batch. */
+    /** A move of messages between queues of the vhost. The caller checks the user's permissions for each batch. */
     MOVE(LEASE, ALARMS),
     /** A restore by the operator, which reinstates the saved messages unchanged. */
     RESTORE(ALARMS),
-    /** Dead letters. No client could be notified of a refusal, and expiry must free memory even during an alarm. */
+    /**
+     * Dead letters. Not validated, as no client could get the error. Alarms do not block them, since expiry must be
+     * able to free memory.
+     */
     DEAD_LETTER(LEASE),
     /** A trace or event. Not blocked by alarms, since it may report the alarm itself. */
     NOTICE;
@@ -45,7 +48,7 @@ public enum PublishSource {
         USER_ID,
         /** The expiration property must be a valid number of milliseconds. */
         EXPIRATION,
-        /** Alarms and switchovers block the publisher. */
+        /** Resource alarms, and a switchover to another cluster, block the publisher. */
         ALARMS,
         /** Publishing to an internal exchange is refused. */
         INTERNAL_EXCHANGES,

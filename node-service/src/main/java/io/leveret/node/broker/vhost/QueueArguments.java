@@ -75,7 +75,7 @@ final class QueueArguments {
         Object keyword = args.get(QueueType.ARGUMENT);
         QueueType type = QueueType.of(keyword);
         if (keyword != null && !type.hasKeyword(keyword)) {
-            return Optional.empty(); // the invalid type is reported by its own rule
+            return Optional.empty(); // an invalid x-queue-type is reported by a later check
         }
         return args.keySet().stream()
                 .filter(type.inapplicableArguments()::contains)

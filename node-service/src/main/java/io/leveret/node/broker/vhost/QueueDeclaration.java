@@ -2,7 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import java.util.Map;
 
-/** The parameters of queue.declare. A server-generated name may have the reserved prefix. */
+/** The parameters of queue.declare. Only a server-generated name may start with the reserved prefix "amq.". */
 public record QueueDeclaration(
         String name,
         boolean isServerNamed,

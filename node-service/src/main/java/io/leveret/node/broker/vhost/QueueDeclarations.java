@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Declares, deletes and opens the queues of one vhost. Thread-safe. */
 final class QueueDeclarations {
     private static final QueueCounts ZERO_COUNTS = new QueueCounts(0, 0, 0);
-    /** Retry delay for deleting a closed connection's queues. No one else can use them, so it may be long. */
+    /** Delay before retrying to delete a closed connection's exclusive queues. Not urgent, as no one can use them. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Maximum time that a declaration waits for an exclusive queue's deletion, which usually takes milliseconds. */
@@ -69,7 +69,7 @@ final class QueueDeclarations {
         });
     }
 
-    /** Retries if the queue disappears while its counts are fetched, as a transient one does when its node fails. */
+    /** Declares a queue, retrying if it is deleted concurrently, as a transient queue is when its node fails. */
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner, int attemptsLeft) {
         if (isStale()) {
             return whenCurrent().thenCompose(current -> declare(requested, owner, attemptsLeft));
@@ -194,8 +194,8 @@ final class QueueDeclarations {
     }
 
     /**
-     * Returns the refusal unless the auto-delete queue is being deleted because its last consumer has just left. Such a
-     * queue does not respond to the request for its counts, which fails once it is deleted.
+     * Refuses a conflicting declaration, unless the existing auto-delete queue turns out to be in the middle of
+     * deletion. That is detected by requesting the queue's counts, which fails once the queue is deleted.
      */
     private CompletionStage<DeclaredQueue> refuseUnlessDeleted(QueueName name, CompletionStage<DeclaredQueue> refusal) {
         QueueHandle previous = services.queues().find(name);
@@ -264,7 +264,7 @@ final class QueueDeclarations {
                         : failed(DefinitionSubmitter.translate(error)));
     }
 
-    /** Fetches the counts for a deletion. A queue without a leader can only be deleted unconditionally. */
+    /** Fetches a queue's counts before deleting it. Without a leader, only an unconditional delete may proceed. */
     private CompletionStage<QueueCounts> countsBeforeDelete(QueueName name, boolean isConditional) {
         CompletableFuture<QueueCounts> counts = fetchCounts(name).toCompletableFuture();
         if (!isConditional) {
@@ -323,7 +323,7 @@ final class QueueDeclarations {
 
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
         DefinitionSubmitter internal = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
-        // A declaration whose response was lost may still have been committed, so catch up first.
+        // Fetch the latest definitions: a declaration whose response was lost may still have been committed.
         return services.definitions()
                 .fetchLatest()
                 .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
@@ -342,7 +342,7 @@ final class QueueDeclarations {
                 .toCompletableFuture();
     }
 
-    /** Returns the definitions, after catching up with the cluster once if they lack the queue. */
+    /** Returns the local definitions or, if they lack the queue, the latest ones from the cluster. */
     private CompletionStage<DefinitionsImage> imageForQueue(QueueName name) {
         DefinitionsImage image = services.definitions().image();
         return image.queue(name) != null

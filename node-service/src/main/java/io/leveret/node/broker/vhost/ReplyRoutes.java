@@ -15,9 +15,9 @@ public interface ReplyRoutes {
     void close(ReplyAddress address);
 
     /**
-     * Delivers a message, in call order. Must be called on the publisher's executor. One positive result follows,
-     * possibly during this call, once the message has left this node or been dropped. Until then it counts against the
-     * publisher's limit.
+     * Delivers a reply, preserving call order. Must be called on the publisher's executor. The publisher receives a
+     * confirm, possibly during this call, once the reply has left this node or been dropped. Until then the reply
+     * counts against the publisher's limit on unconfirmed messages.
      */
     void deliver(Publisher publisher, long number, ReplyAddress address, Message message);
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the exchanges that this node has routed through, and their routes, until the definitions change. Thread-safe.
- * Bound: {@link #MAX_BYTES} of routes across all vhosts, above which the cache is cleared.
+ * The cache is cleared when the routes of all vhosts exceed {@link #MAX_BYTES}.
  */
 final class RouteCache {
     /** Enough for about 40,000 single-queue routes. */
@@ -43,7 +43,7 @@ final class RouteCache {
         }
     }
 
-    /** Discards the routes, and the reference to their image. */
+    /** Discards the cached routes, and the reference to the definitions that they were computed from. */
     void clear() {
         current = new Generation(DefinitionsImage.EMPTY);
     }
@@ -53,7 +53,7 @@ final class RouteCache {
         return current.bytes.get();
     }
 
-    /** Returns the entry for an exchange, or null if the image has no such exchange. */
+    /** Returns the cache entry for an exchange, or null if the given definitions have no such exchange. */
     @Nullable
     Entry find(VhostName vhost, String name, DefinitionsImage image) {
         Generation generation = current;

@@ -15,7 +15,7 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
         return queues.size() + replies.size();
     }
 
-    /** Whether one of the queues {@linkplain QueueHandle#isStalled is stalled}. */
+    /** Whether any destination queue {@linkplain QueueHandle#isStalled has no responsive leader}. */
     public boolean isStalled() {
         for (int i = 0; i < queues.size(); i++) {
             if (queues.get(i).isStalled()) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the messages of one vhost. Thread-safe. A typical message, with no CC or BCC header and for an exchange that
- * ignores headers, costs three lookups plus one per queue, and its properties are not decoded. Handles are not cached,
- * because a redeclared queue has a new one.
+ * ignores headers, costs three lookups plus one per queue, and its properties are not decoded. Queue handles are not
+ * cached, because a redeclared queue gets a new handle.
  */
 final class Router {
     private static final String BCC_FEATURE_FLAG = "bcc_keys";
@@ -71,7 +71,7 @@ final class Router {
         return new RoutedMessage(message, handlesOf(queues));
     }
 
-    /** Adds the vhost's standby queue, if it has one and the message is routed to a durable queue. */
+    /** Adds the standby queue, which feeds a passive cluster, to a message routed to a durable queue. */
     RoutedMessage withStandbyQueue(RoutedMessage routed) {
         QueueHandle standby =
                 routed.queues().isEmpty() ? null : services.queues().find(standbyQueueName);
@@ -122,7 +122,7 @@ final class Router {
                                 .map(this::name)
                                 .toList()
                 : routeCache.route(entry, new RoutingInput(keys, headers, props));
-        // A node on an earlier release would expose BCC to consumers. Delay queues are safe: they have no consumers.
+        // Strip BCC while older nodes might expose it to consumers. Delay queues have none, so they can keep it.
         boolean keepBcc =
                 services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
                         || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);

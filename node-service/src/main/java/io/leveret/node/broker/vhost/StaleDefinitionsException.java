@@ -1,6 +1,6 @@
 package io.leveret.node.broker.vhost;
 
-/** Thrown when routing is refused on possibly stale definitions. Retry after {@link PublishPath#whenCurrent}. */
+/** Thrown if this node's definitions may be too stale for routing. Retry after {@link PublishPath#whenCurrent}. */
 public final class StaleDefinitionsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

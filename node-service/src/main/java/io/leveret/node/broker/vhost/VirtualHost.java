@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * returned stage with a {@link BrokerException}. Stages may complete on any thread, after this node has applied the
  * change.
  *
- * <p>{@code owner} is the id of the client's connection, {@code <node name>/<boot>/<number>}, which may use the
- * exclusive queues that it declared. An empty owner denotes an administrator, or another caller without a connection.
+ * <p>The {@code owner} parameters identify the client's connection, as {@code <node name>/<boot>/<number>}, and control
+ * access to exclusive queues. An empty owner denotes an administrator, or another caller without a connection.
  */
 public final class VirtualHost {
 
@@ -99,18 +99,18 @@ public final class VirtualHost {
         return services.publishing().replies();
     }
 
-    /** Creates the path for messages published by the broker or its operator. */
+    /** Creates a {@link PublishPath} for messages published by the broker or its operator. */
     public PublishPath publishPath(PublishSource source) {
         return new PublishPath(source, name, router, firehose, services.publishing(), null);
     }
 
-    /** Creates the path for a user's messages, which are counted in the node's totals. */
+    /** Creates a {@link PublishPath} for a user's messages, which are counted in the node's statistics. */
     public PublishPath publishPath(
             PublishSource source, PermissionChecker permissions, Supplier<Firehose.TraceContext> trace) {
         return publishPath(source, permissions, trace, services.publishing().totals());
     }
 
-    /** Creates the path for a publisher that has its own counters. */
+    /** Creates a {@link PublishPath} for a publisher that has its own statistics counters. */
     public PublishPath publishPath(
             PublishSource source,
             PermissionChecker permissions,
@@ -135,7 +135,7 @@ public final class VirtualHost {
         return DefinitionSubmitter.translateFailure(services.definitions().fetchLatest());
     }
 
-    /** Whether this node's definitions include every change that any node has acknowledged. */
+    /** Whether this node's definitions include every change that any node has confirmed to a client. */
     public boolean isCurrent() {
         return services.definitions().currentImage() != null;
     }
@@ -182,7 +182,7 @@ public final class VirtualHost {
         return queues.open(queueName(queue), owner);
     }
 
-    /** Fast path for {@link #openQueue}. Returns null if the queue is unknown locally or has another owner. */
+    /** Fast path for {@link #openQueue}. Returns null if the queue is unknown locally or is locked by its owner. */
     public @Nullable QueueHandle findQueue(String queue, String owner) {
         return queues.find(queueName(queue), owner);
     }

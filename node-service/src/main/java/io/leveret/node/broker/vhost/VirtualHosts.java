@@ -43,12 +43,12 @@ public final class VirtualHosts {
         delta.vhostsDeleted().forEach(vhosts::remove);
     }
 
-    /** Returns a serial number for an owner that is not a client connection, unique while the broker runs. */
+    /** Returns a unique serial number for an exclusive queue owner that is not a client connection. */
     public long nextSerial() {
         return serials.getAndIncrement();
     }
 
-    /** Creates a publisher. See {@link ConfirmAggregator#isResentByOthers} for the flag. */
+    /** Creates a publisher for use within the broker. See {@link ConfirmAggregator#isResentByOthers}. */
     public ConfirmAggregator newPublisher(SerialExecutor executor, boolean isResentByOthers) {
         return new ConfirmAggregator(executor, memory(), isResentByOthers, null);
     }

@@ -2,19 +2,19 @@ package io.leveret.node.clients.channel;
 
 /**
  * Detects deliveries from one queue that stay unsettled for longer than the timeout. {@link #checkOverdue} must be
- * called at least every {@link #intervalNanos}. It never reports a timeout early, and is late by at most one interval
- * plus two calls.
+ * called at least every {@link #intervalNanos}. It never reports a timeout early, and reports one at most three
+ * intervals late.
  *
- * <p>Deliveries are not timestamped individually. Instead, one call per interval records a mark: the next delivery tag
- * and the current time. The oldest unsettled delivery is overdue if its tag is below a mark that is older than the
- * timeout. Deterministic.
+ * <p>Deliveries are not timestamped individually. Instead, a checkpoint (mark) with the next delivery tag and the time
+ * is recorded once per interval. A delivery is overdue if its tag is below that of a checkpoint older than the timeout.
+ * Deterministic.
  */
 final class AckTimeoutTracker {
-    /** Number of marks per timeout period, which is one per minute with the default of 30 minutes. */
+    /** Number of (delivery tag, time) checkpoints per timeout period: one per minute with the default timeout. */
     private static final int MARKS_PER_TIMEOUT = 30;
 
     private static final long MIN_INTERVAL_NANOS = 10_000_000;
-    /** Enough for all marks within the timeout period, plus an older one. */
+    /** Capacity of the checkpoint ring buffer: enough for one timeout period, plus an older checkpoint. */
     private static final int MAX_MARKS = MARKS_PER_TIMEOUT + 2;
 
     private final long timeoutMillis;
@@ -23,7 +23,6 @@ final class AckTimeoutTracker {
     private int head;
     private int markCount;
 
-    /** Creates a tracker for a positive timeout. */
     AckTimeoutTracker(long timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
     }
@@ -41,7 +40,10 @@ final class AckTimeoutTracker {
         return Math.max(MIN_INTERVAL_NANOS, toNanos(timeoutMillis) / MARKS_PER_TIMEOUT);
     }
 
-    /** Returns whether the oldest unsettled delivery (tag 0 if none) is overdue, and records a mark if one is due. */
+    /**
+     * Returns whether the oldest unsettled delivery is overdue, and records a timestamp for later checks if one is due.
+     * {@code oldestTag} is 0 if nothing is unsettled.
+     */
     boolean checkOverdue(long nowNanos, long oldestTag, long nextTag) {
         while (markCount > 0 && (oldestTag == 0 || markTags[head] <= oldestTag)) {
             head = (head + 1) % MAX_MARKS;

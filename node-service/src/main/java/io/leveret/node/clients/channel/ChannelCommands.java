@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Runs the commands of one channel, in sequence. A command that waits for the cluster or for an authentication backend
  * suspends the channel, and later commands wait in its backlog. Used on the connection's event loop.
  *
- * <p>Bound: the connection stops reading at {@link #MAX_BACKLOG_COMMANDS} or {@link #MAX_BACKLOG_BYTES}. The commands
- * from its last read may exceed that. Waiting commands are charged to the connection's memory until the channel has
- * caught up.
+ * <p>The connection stops reading when the backlog reaches {@link #MAX_BACKLOG_COMMANDS} or {@link #MAX_BACKLOG_BYTES},
+ * but commands already read are still added. Waiting commands are charged to the connection's memory until the channel
+ * has caught up.
  */
 public final class ChannelCommands {
     private static final int MAX_BACKLOG_COMMANDS = 1024;
@@ -43,8 +43,8 @@ public final class ChannelCommands {
     }
 
     /**
-     * Commands may throw {@code protocolErrors} and the exceptions known to {@link ClientErrorMapper}. Any other is a
-     * bug, and closes the connection.
+     * Commands may throw {@code protocolErrors} and the exceptions known to {@link ClientErrorMapper}. Any other
+     * exception is treated as a bug, and closes the connection.
      */
     public ChannelCommands(ConnectionContext context, Runner runner, Class<? extends RuntimeException> protocolErrors) {
         this.context = context;
@@ -103,7 +103,7 @@ public final class ChannelCommands {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // each protocol has its own errors
+    @SuppressWarnings("IllegalCatch") // the exception types depend on the protocol
     private void run(Object command) {
         isRunning = true;
         try {
@@ -124,14 +124,14 @@ public final class ChannelCommands {
         stage.whenComplete((value, error) -> context.executor().run(() -> resume(value, error, onSuccess, onFailure)));
     }
 
-    @SuppressWarnings("IllegalCatch") // each protocol has its own errors
+    @SuppressWarnings("IllegalCatch") // the exception types depend on the protocol
     private <T extends @Nullable Object> void resume(
             T value, @Nullable Throwable error, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
         isSuspended = false;
         if (!isOpen && error != null) {
             return;
         }
-        // True if the stage was already complete, in which case run() is the caller and drains the backlog.
+        // If the stage was already complete, this is called from within run(), whose caller drains the backlog.
         boolean wasRunning = isRunning;
         isRunning = true;
         try {

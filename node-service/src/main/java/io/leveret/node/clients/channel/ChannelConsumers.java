@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The consuming side of a channel: consumers, basic.get and settlements. Enforces the channel-wide prefetch; the queues
  * enforce the per-consumer prefetch. Used on the connection's event loop.
  *
- * <p>Bound: {@link ChannelPrefetch} limits unsettled deliveries, even if the client sets no prefetch for the channel.
+ * <p>{@link ChannelPrefetch} limits the number of unsettled deliveries, even if the client sets no prefetch.
  */
 public final class ChannelConsumers implements ConsumerSession.Host {
     private final ChannelContext channel;
@@ -39,7 +39,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     private final ConsumerTable consumers;
     private final Map<GetKey, GetSession> gets = new HashMap<>();
     private final DirectReplies replies;
-    /** Counts deliveries to consumers, but not those of basic.get. */
+    /** Enforces the channel-wide prefetch, which applies to consumers but not to basic.get. */
     private final ChannelPrefetch channelPrefetch;
 
     private int prefetch;
@@ -125,7 +125,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,
-                // With a channel prefetch, excess deliveries are requeued, so the channel acks for a no-ack client.
+                // A channel prefetch may requeue excess deliveries, so the channel then acks for a no-ack client.
                 request.isNoAck() && channelPrefetch.limit() == 0,
                 request.isExclusive(),
                 request.isNoAck() ? 0 : prefetch,
@@ -162,7 +162,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
             }
             onCancelled.run();
         } else if (session.options().isNoAck()) {
-            // In-flight deliveries are already settled, so they must precede cancel-ok. counts() completes after them.
+            // In-flight no-ack deliveries cannot be requeued. Wait for them, using counts() as a barrier.
             session.cancelAtQueue();
             Consumer<@Nullable Object> finish = ignored -> {
                 session.cancel();
@@ -218,7 +218,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                 },
                 failure -> {
                     if (failure instanceof SubscriptionRefusedException) {
-                        completeEmptyGet(queue, callback); // another consumer is exclusive
+                        completeEmptyGet(queue, callback); // the queue has an exclusive consumer
                         return true;
                     }
                     return false;
@@ -336,13 +336,13 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         transaction = buffer;
     }
 
-    /** Applies a commit's settlement of the deliveries from..to (inclusive) of a session. */
+    /** Applies a committed ack, reject or requeue to a subscription's deliveries from..to (inclusive). */
     void applySettlement(DeliverySession session, long from, long to, Settlement settlement) {
         settleRange(session, from, to, settlement);
         session.flushAcks();
     }
 
-    /** Called when a commit has applied all its settlements. */
+    /** Called when a transaction commit has applied all its acks and rejections. */
     void onSettlementsApplied() {
         channelPrefetch.resumeIfBelowLimit();
     }
@@ -352,7 +352,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         unacked.restore(tag, session, number);
     }
 
-    /** Requests the message ids of all unsettled deliveries, which a commit needs. Completes when they are known. */
+    /** Fetches the message ids of all unsettled deliveries from their queues, since transactions ack by id. */
     CompletionStage<Void> requestMessageIds() {
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (DeliverySession session : sessions()) {
@@ -364,7 +364,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]));
     }
 
-    /** Returns all sessions, including those of cancelled consumers that still have unsettled deliveries. */
+    /** Returns all subscriptions of the channel, including cancelled ones that still have unsettled deliveries. */
     private Set<DeliverySession> sessions() {
         Set<DeliverySession> sessions = new LinkedHashSet<>(consumers.all());
         sessions.addAll(gets.values());
@@ -395,7 +395,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
-    /** Closes all sessions, which makes the queues requeue their unsettled deliveries. */
+    /** Closes all subscriptions of the channel, which makes the queues requeue their unsettled deliveries. */
     void close() {
         replies.close();
         Set<DeliverySession> sessions = sessions();

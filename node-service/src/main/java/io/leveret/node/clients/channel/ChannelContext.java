@@ -34,7 +34,7 @@ public interface ChannelContext {
     /** False once the channel is closing or closed. */
     boolean isOpen();
 
-    /** Runs a command if the channel is open, and suspends the channel while a permission check awaits a backend. */
+    /** Runs a command if the channel is open. Suspends the channel while an auth backend checks a permission. */
     default void runAuthorized(Runnable command) {
         try {
             if (isOpen()) {
@@ -45,7 +45,7 @@ public interface ChannelContext {
         }
     }
 
-    /** Retries a command when the backend has responded. */
+    /** Retries a command once the auth backend has responded to its permission check. */
     default void retryAfter(AuthorizationPendingException pending, Runnable command) {
         await(pending.completion(), ignored -> runAuthorized(command));
     }

@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the channel-wide prefetch. All consumers pause while the client has that many unsettled deliveries. When
- * capacity frees up, those with more to deliver resume in turns; otherwise a local queue would use it all before a
- * remote one is notified. Used on the connection's event loop.
+ * capacity frees up, waiting consumers are resumed one at a time; otherwise a local queue would use all the capacity
+ * before a remote queue could. Used on the connection's event loop.
  */
 final class ChannelPrefetch {
-    /** Limit for a client that sets no prefetch and never settles. This many deliveries take about 40 MB. */
+    /** Maximum unacked deliveries if the client sets no prefetch. Tracking this many takes about 40 MB. */
     private static final int MAX_UNACKED = 1 << 20;
-    /** A consumer that does not use its turn within this time is assumed to have nothing to deliver. */
+    /** If a resumed consumer delivers nothing within this time, the next waiting consumer is resumed. */
     private static final long TURN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** How far a previously idle consumer may catch up while the others wait, as a multiple of the limit. */
+    /** Caps the deliveries that a previously idle consumer gets ahead of the others, as a multiple of the prefetch. */
     private static final long MAX_LAG_FACTOR = 4;
 
     private final SerialExecutor executor;
     private final Collection<ConsumerSession> consumers;
-    /** Consumers that reached the limit or were blocked by it. The least served one has the next turn. */
+    /** Consumers waiting for prefetch capacity. The one with the fewest deliveries is resumed first. */
     private final LinkedHashSet<ConsumerSession> waiting = new LinkedHashSet<>();
 
     private int limit;
     private int unackedCount;
     private long maxServed;
     private boolean isPaused;
-    /** The consumer whose turn it is, until it delivers. */
+    /** The consumer that was resumed ahead of the other waiting ones, until its first delivery. */
     private @Nullable ConsumerSession turnHolder;
 
     private Cancellable turnTimer = () -> {};
@@ -67,7 +67,7 @@ final class ChannelPrefetch {
         if (isReached()) {
             pause(consumer);
         } else if (consumer == turnHolder) {
-            // The queue delivers what it has in one batch. Any capacity left after that goes to the others.
+            // Let this consumer's queue finish its batch of deliveries, and then resume the next consumer.
             turnHolder = null;
             turnTimer.cancel();
             turnTimer = executor.schedule(() -> endTurn(consumer), 0);
@@ -79,7 +79,7 @@ final class ChannelPrefetch {
         unackedCount -= deliveries;
     }
 
-    /** Pauses all consumers because the limit is reached, and queues the given one for a turn. */
+    /** Pauses all consumers because the prefetch limit is reached, and adds {@code consumer} to the waiting list. */
     void pause(ConsumerSession consumer) {
         waiting.add(consumer);
         if (!isPaused) {

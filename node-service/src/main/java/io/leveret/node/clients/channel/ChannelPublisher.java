@@ -35,7 +35,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private static final int MIN_PRUNE_THRESHOLD = 64;
     /** Memory used by one range of message ids. */
     private static final int RANGE_BYTES = 24;
-    /** Copies up to this total cost are charged without a reservation, which would take a lock for each message. */
+    /** A message's per-queue copies skip the memory reservation, and its lock, up to this total size. */
     private static final int MAX_UNRESERVED_COPY_BYTES = PublishMemory.STEP_BYTES;
 
     private final ChannelContext channel;
@@ -55,10 +55,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     @Nullable
     private QueueHandle lastQueue;
 
-    /** Placeholder counts shared by the queues that exceed the listing limit. */
+    /** Dummy counter shared by all queues beyond the maximum number that is counted individually. */
     private final QueuePublishCounts unlisted = new QueuePublishCounts("");
 
-    /** The counts of the last queue, cached to avoid a lookup per publish. */
+    /** The publish counts of the most recently used queue, cached to avoid a lookup per publish. */
     private QueuePublishCounts lastCounts = unlisted;
 
     /** The sequence number of the publish currently being sent to its queues. */
@@ -67,7 +67,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
 
-    /** Set while a publish is waiting for the window, or for the reservation of its copies, respectively. */
+    /** Non-null while a publish waits for capacity in the connection's publish window. */
     private @Nullable CompletableFuture<Void> windowOpened;
 
     private @Nullable CompletableFuture<Void> copiesReserved;
@@ -76,7 +76,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private boolean isAwaitingLease;
     private boolean isClosed;
 
-    /** A message from the client. It is plain if it has no headers, expiration, user id or direct reply-to to check. */
+    /** A message from the client. {@code isPlain} means no headers, expiration, user id or direct reply-to. */
     public record IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {}
 
     /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
@@ -87,7 +87,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         /** Called with a queue's result for a publish or settlement of this channel. */
         void onPublishResult(long number, boolean isConfirmed);
 
-        /** Called after the results of a batch have arrived, so that a commit can continue. */
+        /** Called after a batch of confirms from the queues, so that a commit in progress can continue. */
         void advance();
     }
 
@@ -126,12 +126,12 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         transaction = buffer;
     }
 
-    /** Whether the channel has published in the current batch. */
+    /** Whether the channel has published in the current event loop batch. */
     public boolean isInBatch() {
         return publishPath.isInBatch();
     }
 
-    /** Whether a publish is waiting for this node's routing lease, or for memory. */
+    /** Whether a publish is waiting for up-to-date definitions, for earlier confirms, or for memory. */
     public boolean hasWaitingPublish() {
         return isAwaitingLease || windowOpened != null || copiesReserved != null;
     }
@@ -162,7 +162,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         });
     }
 
-    /** Suspends the channel if this node must catch up before it can route the message. */
+    /** Routes a message, suspending the channel if this node must first fetch the latest definitions. */
     private void admit(
             IncomingPublish publish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
         RoutedMessage routed;
@@ -188,7 +188,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     private RoutedMessage admit(IncomingPublish publish) {
         if (transaction != null) {
-            scheduleBatchEnd(); // ending the batch makes the next publish recheck the permission
+            scheduleBatchEnd(); // clears the cached write permission at the end of the batch
         }
         return publishPath.admitInBatch(publish.message(), publish.isPlain());
     }
@@ -226,8 +226,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /**
-     * Whether a publish that was decoded before the window filled up must wait. A channel with nothing in flight may
-     * always publish, so that another channel's stalled queue does not suspend it.
+     * Whether the next publish must wait because the connection has too many unconfirmed publishes. A channel with none
+     * of its own may always publish, so that it is not blocked by another channel's slow queue.
      */
     private boolean mustWaitForWindow() {
         return context.readingGate().isWindowClosed() && confirms.pendingCount() > 0;
@@ -310,8 +310,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /**
-     * Returns a mandatory publish that reached no queue to the client. This includes direct replies, although they are
-     * still delivered. {@code isDropped} means that the message has no recipient at all.
+     * Handles a publish that reached no queue, returning it to the client if it is mandatory. That includes direct
+     * replies, although they are delivered. {@code isDropped} means that the message has no recipient at all.
      */
     private void returnOrDrop(boolean isMandatory, Message message, boolean isDropped) {
         if (!isMandatory) {

@@ -38,7 +38,7 @@ public final class ChannelQueues {
         });
     }
 
-    /** Repeats the deletion of exclusive queues if the connection has closed, as it may have missed the new one. */
+    /** Deletes the exclusive queues again if the connection closed while one of them was being declared. */
     private void deleteQueuesIfClosed() {
         if (isClosed.getAsBoolean()) {
             context.vhost().deleteExclusiveQueues(context.owner());

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the consumer timeouts of one channel. Each queue may have its own timeout, and changing it restarts the
- * countdown. Used on the connection's event loop. Bound: one entry per subscription with unsettled deliveries.
+ * Enforces the consumer timeouts of one channel. Each queue may have its own timeout; changing it restarts the
+ * countdown. Holds one entry per subscription with unsettled deliveries. Used on the connection's event loop.
  */
 public final class ChannelTimeouts {
     /** Maximum check interval regardless of the node's timeout, because a policy may set a short one at any time. */

@@ -190,8 +190,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     /**
-     * Publishes as much as the window allows, but at least one message: other channels may fill the window, and their
-     * results do not advance this commit.
+     * Sends buffered publishes up to the connection's limit on unconfirmed ones. Always keeps one in flight, because
+     * other channels may exhaust the limit, and their confirms would not resume this commit.
      */
     private void publishBuffered() {
         while (publisher.inFlightCount() == 0 || !context.window().isFull()) {
@@ -203,7 +203,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
                     publisher.enqueue(next.content, context.vhost().refreshHandles(next.routed));
             if (sent != null) {
                 isWaitingForCopies = true;
-                // The publisher calls advance() at the end of that batch.
+                // No need to call advance() here: the publisher does so at the end of the event loop batch.
                 sent.thenRun(() -> {
                     isWaitingForCopies = false;
                     if (pendingCommit != null) {
@@ -222,8 +222,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     /**
-     * Settles the deliveries. Acks are sent twice: by message id, which survives a leader change, and then to the
-     * subscriptions, to free their prefetch. Returns false if a leader failed before sending the ids of acked messages.
+     * Applies the buffered settlements. Acks are sent by message id, which survives a leader change, and then to the
+     * subscriptions, to free their prefetch. Returns false if a leader failure left an acked message's id unknown.
      */
     private boolean settleBuffered() {
         Map<QueueHandle, IdRangeSetBuilder> ackedIds = new IdentityHashMap<>();

@@ -17,7 +17,7 @@ final class ConsumerArguments {
 
     private ConsumerArguments() {}
 
-    /** Returns an error message if the arguments are invalid. {@code queue} names the queue and vhost in it. */
+    /** Returns an error message if the arguments are invalid. {@code queue} is only used in that message. */
     static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments, String queue) {
         for (Map.Entry<String, ? extends @Nullable Object> entry : arguments.entrySet()) {
             String error = validate(entry.getKey(), entry.getValue());

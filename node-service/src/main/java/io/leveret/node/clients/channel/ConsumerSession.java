@@ -53,7 +53,7 @@ final class ConsumerSession extends DeliverySession {
         /** Whether the client has as many unsettled deliveries as the channel's prefetch allows. */
         boolean isPrefetchReached();
 
-        /** Pauses all consumers of the channel until the client settles deliveries, and queues this one for a turn. */
+        /** Pauses all consumers of the channel until deliveries are acked, and marks {@code consumer} as waiting. */
         void pauseForPrefetch(ConsumerSession consumer);
 
         /** Sends one delivery to the client. */
@@ -119,7 +119,7 @@ final class ConsumerSession extends DeliverySession {
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
         } else if (!options.isNoAck() && host.isPrefetchReached()) {
-            // Pause a consumer added after the others were paused, or the queue would immediately redeliver to it.
+            // The consumer may have been added after the others were paused. Pause it, to avoid a redelivery loop.
             pause();
             host.pauseForPrefetch(this);
             subscription.returnUndelivered(number);
@@ -175,7 +175,7 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** Passes the channel's prefetch to the queue, since no single consumer can exceed it. 0 means no limit. */
+    /** Passes the channel-wide prefetch to the queue as a cap for this consumer. 0 means no limit. */
     void setChannelPrefetch(int deliveries) {
         Subscription subscription = subscription();
         if (subscription != null && !isNoAck && deliveries != channelPrefetch) {

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of one channel, by tag. Used on its event loop. Bound: each holds an admission permit. */
+/** The consumers of one channel, by tag. {@link AdmissionController} limits their number. Used on the event loop. */
 final class ConsumerTable {
     private final ConnectionContext context;
     private final Map<String, ConsumerSession> sessions = new LinkedHashMap<>();

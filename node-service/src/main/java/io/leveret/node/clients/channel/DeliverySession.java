@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of a channel, for a consumer or for basic.get. Coalesces the acks of a batch into ranges, since most
- * clients settle one by one and in order. Used on the connection's event loop.
+ * One subscription of a channel, for a consumer or for basic.get. Coalesces consecutive acks into ranges, since most
+ * clients ack one message at a time, in order. Used on the connection's event loop.
  */
 abstract class DeliverySession extends UnackedDeliveries.Source implements Subscriber {
     final DeliveryCounts counts;

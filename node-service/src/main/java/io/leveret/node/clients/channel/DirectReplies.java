@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * with its own address. Replies published to that address are delivered to the consumer without acknowledgement. A
  * channel has at most one such consumer. Used on the connection's event loop.
  *
- * <p>Bound: replies are dropped while the client has {@link #MAX_PENDING_BYTES} unread.
+ * <p>Replies are dropped while the client has at least {@link #MAX_PENDING_BYTES} of unread data.
  */
 public final class DirectReplies implements ReplyConsumer {
     public static final int MAX_PENDING_BYTES = 16 << 20;
@@ -81,7 +81,7 @@ public final class DirectReplies implements ReplyConsumer {
         return new Message(request.exchange(), request.routingKey(), header, request.body(), request.isPersistent());
     }
 
-    /** Checks whether the channel with this reply address is open. Declaring the address does only this. */
+    /** Checks whether the channel with this reply address is still open. Implements queue.declare for the address. */
     public CompletionStage<Boolean> addressExists(String name) {
         if (name.equals(ReplyAddress.PSEUDO_QUEUE)) {
             return CompletableFuture.completedFuture(true);

@@ -10,8 +10,8 @@ import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
 
 /**
- * Groups the publisher, consumers, transaction, permit and counters of one channel. A protocol without channels has one
- * per connection. Used on the connection's event loop.
+ * Groups the publisher, consumers, transaction, admission permit and counters of one channel. A protocol without
+ * channels uses one instance per connection. Used on the connection's event loop.
  */
 public final class OpenChannel {
     private final ChannelContext channel;
@@ -44,7 +44,7 @@ public final class OpenChannel {
         context.events().onChannelOpened(context, channel.number());
     }
 
-    /** Suspends the channel until its permit is granted, and fails the channel if a limit is reached. */
+    /** Suspends the channel until it is admitted under the channel limits, or fails it if a limit is reached. */
     public void awaitAdmission(Runnable onAdmitted) {
         channel.await(permit.decision(), refusal -> {
             if (refusal != null) {
@@ -70,7 +70,7 @@ public final class OpenChannel {
         return transaction;
     }
 
-    /** Stops the channel and requeues its unsettled deliveries. It remains listed until {@link #release} is called. */
+    /** Stops the channel and requeues its unsettled deliveries. It counts as open until {@link #release}. */
     public void close() {
         transaction.discard();
         consumers.close();

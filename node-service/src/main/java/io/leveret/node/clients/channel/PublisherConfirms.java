@@ -17,12 +17,11 @@ import org.jspecify.annotations.Nullable;
  * confirmed with {@code multiple}, once per run of acks or nacks. Later ones are confirmed individually, so that a slow
  * queue does not delay the confirms of others.
  *
- * <p>Bound: the connection's {@link PublishWindow}, which stops reading. The ring buffer grows to the number of
- * publishes in flight.
+ * <p>The ring buffer grows to the number of publishes in flight, which the connection's {@link PublishWindow} limits.
  */
 final class PublisherConfirms {
     private static final int INITIAL_CAPACITY = 64;
-    /** Pending count of a publish that is still being routed. Exceeds any possible number of queues. */
+    /** Placeholder count of pending results while a publish is being routed. Exceeds any real number of queues. */
     private static final int OPEN = 1 << 24;
 
     private static final byte REFUSED = 1;
@@ -37,7 +36,7 @@ final class PublisherConfirms {
 
     private long nextNumber = 1;
     private int pendingCount;
-    /** Publishes below this number have been moved to the pool's stalled share. */
+    /** Publishes below this sequence number already count against the memory quota for stalled queues. */
     private long nextUnstalled = 1;
 
     private boolean isAbandoned;
@@ -68,7 +67,7 @@ final class PublisherConfirms {
         return nextNumber;
     }
 
-    /** Starts tracking a publish that was added to the window, and returns its sequence number. */
+    /** Starts tracking an unconfirmed publish with its memory charge, and returns its sequence number. */
     long open(Charge charge) {
         if (nextNumber - firstNumber == pendingResults.length) {
             grow();
@@ -110,8 +109,8 @@ final class PublisherConfirms {
     }
 
     /**
-     * Moves the memory of pending publishes to the stalled share, so that it does not block other publishers. Stops at
-     * the first that does not fit, which the next call retries. Returns whether any progress was made.
+     * Charges pending publishes to the memory quota for stalled queues, so they do not block other publishers. Stops at
+     * the first publish that does not fit, which the next call retries. Returns whether it advanced.
      */
     boolean moveToStalled() {
         long from = Math.max(firstNumber, nextUnstalled);
@@ -149,7 +148,7 @@ final class PublisherConfirms {
         return pendingCount;
     }
 
-    /** Removes the publishes from the window when the channel closes. {@link #onResult} must still be called. */
+    /** Frees the connection's publish capacity when the channel closes. {@link #onResult} must still be called. */
     void abandon() {
         isAbandoned = true;
         for (long number = firstNumber; number < nextNumber; number++) {

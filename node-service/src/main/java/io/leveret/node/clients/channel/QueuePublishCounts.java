@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts one channel's publishes to one queue, in a linked list with one node per exchange (usually just one). Used on
- * the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; any others are not counted.
+ * the connection's event loop. Only the first {@value #MAX_EXCHANGES} exchanges are counted.
  */
 final class QueuePublishCounts {
     static final int MAX_EXCHANGES = 8;

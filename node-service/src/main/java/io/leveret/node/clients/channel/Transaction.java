@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *                       └────rollback──► publishes are discarded, and deliveries are unsettled again
  * </pre>
  *
- * <p>Bound: {@link #MAX_OPERATIONS} publishes and settlements; all transactions of a connection share one byte limit
- * ({@code PublishWindow.reserveForTransaction}).
+ * <p>Holds at most {@link #MAX_OPERATIONS} publishes and settlements. All transactions of a connection share one byte
+ * limit ({@code PublishWindow.reserveForTransaction}).
  *
  * @param <P> the publish type
  * @param <S> the source of a delivery
@@ -90,7 +90,7 @@ final class Transaction<P, S> {
     /** Visits ranges of settlements in arrival order. */
     @FunctionalInterface
     interface RangeVisitor<S> {
-        /** Called for an inclusive range of one source's deliveries that the client settled in the same way. */
+        /** Called for an inclusive range of one subscription's deliveries that the client settled in the same way. */
         void visit(S source, long from, long to, Settlement settlement);
     }
 

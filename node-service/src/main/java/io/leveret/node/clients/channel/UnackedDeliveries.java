@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the unsettled deliveries of one channel: delivery tag → (source, number within the source). Deterministic.
+ * Tracks the unsettled deliveries of one channel: each tag maps to a subscription and its delivery number.
+ * Deterministic.
  *
  * <p>Deliveries are stored in a ring buffer indexed by tag. If the ring is full but mostly settled, because the client
  * holds on to a few old deliveries, those move to a tree map. Memory therefore depends on the number of unsettled
- * deliveries, not on the spread of their tags. A multiple settle visits each delivery once, and reports ranges of
- * numbers per source.
+ * deliveries, not on the spread of their tags. Settling with {@code multiple} visits each delivery once, and reports
+ * ranges per subscription.
  *
- * <p>Bound: the channel's prefetch, or one million without a prefetch.
+ * <p>The size is limited by the channel's prefetch, or to about one million deliveries if there is none.
  */
 final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     private static final int MIN_CAPACITY = 64;
@@ -31,7 +32,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     private long[] numbers = new long[MIN_CAPACITY];
     private final TreeMap<Long, Straggler<S>> stragglers = new TreeMap<>();
     private final List<S> openSources = new ArrayList<>();
-    /** The lowest tag that may be in the ring. */
+    /** The lowest delivery tag that may be in the ring buffer. */
     private long firstTag = 1;
 
     private long nextTag = 1;
@@ -65,7 +66,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return nextTag;
     }
 
-    /** Returns the lowest unsettled tag of each source that has unsettled deliveries. */
+    /** Returns the lowest unsettled tag of each subscription that has unsettled deliveries. */
     Map<S, Long> oldestBySource() {
         Map<S, Long> oldest = new LinkedHashMap<>();
         stragglers.forEach((tag, straggler) -> oldest.putIfAbsent(straggler.source, tag));
@@ -244,7 +245,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
 
     @FunctionalInterface
     interface RangeSink<S> {
-        /** Called for an inclusive range of the source's deliveries. */
+        /** Called for an inclusive range of one subscription's deliveries. */
         void settle(S source, long from, long to);
     }
 }

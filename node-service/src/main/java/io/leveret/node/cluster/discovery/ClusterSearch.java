@@ -19,12 +19,12 @@ import java.util.TreeSet;
  *                                       candidates, all reported the same set, and this node's name sorts first
  * </pre>
  *
- * <p>Candidates are never removed. If two founders shared a candidate, one of them would therefore have had the other
- * as a candidate, and would have needed its consent. A founder never consents, so nodes that have discovered each other
- * found a single cluster.
+ * <p>Candidates are never removed. So if two founding nodes shared a candidate, one would have the other as a
+ * candidate, and would need it to report the same set. Only the first node of a set may found a cluster, so nodes that
+ * have discovered each other form a single cluster.
  *
- * <p>Configured nodes are candidates from the start, unless a majority of them suffices. In that case only those that
- * respond become candidates, which is safe because any two majorities intersect.
+ * <p>Configured nodes are candidates from the start, unless a majority of them may form the cluster. In that case only
+ * those that respond become candidates, which is safe because any two majorities intersect.
  *
  * <p>Deterministic. Not thread-safe, except for {@link #localResponse}.
  */
@@ -37,8 +37,8 @@ public final class ClusterSearch {
     private String waitReason = "";
 
     /**
-     * Creates a search. The configured nodes include this one. A new cluster needs {@code minFounders} nodes, and gets
-     * {@code newClusterId} if this node founds it.
+     * Creates a search. {@code configured} includes this node. Forming a new cluster takes {@code minFounders} nodes,
+     * and the cluster gets the id {@code newClusterId} if this node creates it.
      */
     public ClusterSearch(NodeName self, List<MemberAddress> configured, int minFounders, String newClusterId) {
         this.self = self;
@@ -51,7 +51,7 @@ public final class ClusterSearch {
         localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
     }
 
-    /** Returns this node's discovery response. The next round must query the candidates that it lists. */
+    /** Returns this node's discovery response. It lists the nodes to query in the next round of discovery. */
     public DiscoveryResponse localResponse() {
         return localResponse;
     }
@@ -61,7 +61,7 @@ public final class ClusterSearch {
         return waitReason;
     }
 
-    /** Whether the unresponsive addresses are too few to found another cluster, and may be ignored. */
+    /** Whether a cluster may be formed without the unresponsive nodes, since they are too few to form their own. */
     public boolean canFormWithout(int unresponsiveCount, List<DiscoveryResponse> responses) {
         Set<NodeName> responders = new TreeSet<>(Set.of(self));
         responses.forEach(response -> responders.add(response.node()));
@@ -72,7 +72,7 @@ public final class ClusterSearch {
         return minFounders >= Majority.of(nodeCount);
     }
 
-    /** Processes the responses of one round. Once it returns a cluster, it must not be called again. */
+    /** Processes one round of discovery responses. Must not be called again after it has returned a cluster. */
     public Optional<Roster> processRound(List<DiscoveryResponse> responses) {
         List<DiscoveryResponse> members = responses.stream()
                 .filter(response -> response.clusterId() != null)

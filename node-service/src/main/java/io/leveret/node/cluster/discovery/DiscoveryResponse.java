@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's response to a discovery request. If it has no cluster yet, the id is null, and the members are the nodes
- * that it would found one with.
+ * A node's response to a discovery request. If the node has no cluster yet, {@code clusterId} is null, and
+ * {@code members} are the nodes that it would form a new cluster with.
  */
 public record DiscoveryResponse(NodeName node, @Nullable String clusterId, List<MemberAddress> members) {
     /** Returns the node's cluster, or empty if it has none. */

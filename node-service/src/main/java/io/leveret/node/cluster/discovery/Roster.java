@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * distinguish clusters that share a secret. Members are sorted by name; of duplicates, the later entry wins.
  */
 public record Roster(String clusterId, List<MemberAddress> members) {
-    /** Id of a cluster formed without discovery: a node with a standby, or data that predates cluster ids. */
+    /** Placeholder id for a single node with a standby process, or for data that predates cluster ids. */
     public static final String NO_ID = "";
 
     public Roster {
@@ -30,9 +30,9 @@ public record Roster(String clusterId, List<MemberAddress> members) {
     }
 
     /**
-     * Whether this cluster must yield to the other: all its members also belong to the other cluster, and the caller
-     * belongs only to the other. The relation is asymmetric, and a member started on an old data directory cannot make
-     * its own cluster yield.
+     * Whether this cluster's nodes must switch to {@code other}, because it includes all of them as well as the calling
+     * node, which this cluster lacks. The relation is asymmetric, so a member started on an outdated data directory
+     * cannot make its own cluster switch.
      */
     public boolean mustYieldTo(Roster other, NodeName caller) {
         return !clusterId.equals(other.clusterId)

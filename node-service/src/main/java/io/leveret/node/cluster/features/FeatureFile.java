@@ -38,7 +38,7 @@ public final class FeatureFile {
         }
     }
 
-    /** Adds flags. Flags are never removed, because a node that replays its log passes through older images. */
+    /** Adds flags. None are ever removed, because replaying the log revisits states with fewer flags enabled. */
     void add(List<String> flags) throws IOException {
         Set<String> merged = new TreeSet<>(read());
         if (merged.addAll(flags)) {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's side of the {@link FeatureFlags} protocol, and maintains its {@link FeatureFile}. If a flag from a
- * later release is enabled, it stops the node before the next log entry is applied. Runs on its own thread. Bound: one
- * round of proposals at a time.
+ * later release is enabled, it stops the node before the next log entry is applied. Runs on its own thread. At most one
+ * batch of proposals is in flight.
  */
 public final class FeatureFlagManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureFlagManager.class);
@@ -60,7 +60,7 @@ public final class FeatureFlagManager implements AutoCloseable {
         store.addListener(listener);
     }
 
-    /** Completes when this process's features and zone are in the metadata, which is shortly after its NodeUp. */
+    /** Completes when the cluster metadata lists this node's features and zone, shortly after it is marked live. */
     public CompletionStage<?> whenAnnounced() {
         return announced;
     }

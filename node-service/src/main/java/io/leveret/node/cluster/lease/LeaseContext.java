@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The lease protocol's view of a node's metadata and links. Thread-safe. */
+/** Gives the routing lease protocol access to the node's metadata and its peers. Thread-safe. */
 interface LeaseContext {
     /** The known state of another node's process. */
     enum PeerState {
         LIVE,
-        /** Recorded as down. It may still be running behind a partition. */
+        /** The metadata records the node as down, but it may still be running behind a network partition. */
         DOWN,
         /** The process has exited: its host refuses connections to its port. */
         EXITED
@@ -31,18 +31,18 @@ interface LeaseContext {
     /** Whether all members support granting leases. */
     boolean isLeaseEnabled();
 
-    /** Whether leases were enabled before this process started. Any broker unaware of that has paused by now. */
+    /** Whether leases were enabled before this process started. If so, no node can still be routing without one. */
     boolean wasLeaseEnabledAtStart();
 
-    /** Whether this process has caught up with a majority. Until then it may lack entries that it applied before a restart. */
+    /** Whether this node has caught up with a majority since it started. Until then its state may be outdated. */
     boolean hasCaughtUp();
 
-    /** The last log entry that changed this node's definitions. It is updated before the change becomes visible. */
+    /** Returns the position of the last log entry that changed the definitions. Set before the change is visible. */
     LogPosition definitionsVersion();
 
     /** Completes when this node has applied the entry. Fails if a majority is unreachable. */
     CompletionStage<?> whenApplied(LogPosition position);
 
-    /** Sends a request over the link. The stage never fails, and completes on the protocol's executor. */
+    /** Sends a request to a peer. The stage never fails, and completes on the lease protocol's executor. */
     CompletionStage<PeerResponse> send(NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos);
 }

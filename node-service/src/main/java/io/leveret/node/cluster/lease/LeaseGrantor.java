@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handles the requests of a {@link RoutingLease} and of a {@link MetadataBarrier}.
+ * Grants routing leases to other nodes, and reports the outstanding leases to a {@link MetadataBarrier}.
  *
- * <p>A grant is recorded before the definitions version is read, and a barrier reads the grants after its change is applied. So
- * each grant either includes the change or is reported to the barrier. Thread-safe. Bound: one entry per peer.
+ * <p>A lease is recorded before its definitions version is read, and a barrier reads the leases after its change is
+ * applied. So each lease either includes the change or is reported. Thread-safe. Holds one entry per peer.
  */
 final class LeaseGrantor {
     static final byte RENEW = 0;
@@ -27,7 +27,7 @@ final class LeaseGrantor {
     /** Lease duration, and therefore the longest time that an unresponsive node can delay declarations. */
     static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** How long a grant is honoured. The margin covers a holder whose clock runs slower than this node's. */
+    /** How long this node treats a granted lease as valid. The margin allows for a slow clock on the holder. */
     static final long GRANT_NANOS = LEASE_NANOS + LEASE_NANOS / 20;
 
     private final LeaseContext context;
@@ -35,7 +35,7 @@ final class LeaseGrantor {
     private final long inheritedExpiry;
     private final Map<NodeName, Long> expiries = new ConcurrentHashMap<>();
 
-    /** The response to a renewal. The holder must apply {@code version} before it uses the lease. */
+    /** The response to a lease renewal. The holder must apply the log up to {@code version} before using it. */
     record Grant(int votersHash, LogPosition version) {
         static Grant decode(ByteBuffer in) {
             return new Grant(in.getInt(), LogPosition.decode(in));
@@ -51,10 +51,10 @@ final class LeaseGrantor {
     }
 
     /**
-     * The response to a barrier request. Confirms that the change is applied, and lists the grants that may predate it.
+     * Confirms to a {@link MetadataBarrier} that its change is applied, and lists the leases that may predate it.
      *
-     * @param inheritedNanos how much longer unrecorded grants from this node's previous process may be valid
-     * @param remainingNanos the remaining time of the last grant, for each node that has ever requested a lease
+     * @param inheritedNanos how much longer leases granted before this node's last restart may be valid
+     * @param remainingNanos the remaining time of the latest lease, for each node that has ever requested one
      */
     record Ack(int votersHash, long inheritedNanos, Map<NodeName, Long> remainingNanos) {
         static Ack decode(ByteBuffer bytes) {

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the lease protocol on this node's metadata store and links. Thread-safe. */
+/** Connects the routing lease protocol to this node's metadata store and peer transport. Thread-safe. */
 public final class LeaseService implements MetadataPropagation {
     private static final Duration BARRIER_MARGIN = Duration.ofSeconds(10);
 
@@ -40,7 +40,7 @@ public final class LeaseService implements MetadataPropagation {
     private final MetadataBarrier barrier;
     private volatile boolean wasEnabledAtStart;
 
-    /** {@code durability} completes once a standby taking over the data directory would see this node's changes. */
+    /** {@code durability} completes once this node's changes would survive a takeover by a standby process. */
     public record Dependencies(
             RatisMetadataStore store,
             PeerTransport transport,
@@ -51,9 +51,9 @@ public final class LeaseService implements MetadataPropagation {
             NodeClock clock) {}
 
     /**
-     * Registers with the transport, which must not have started. A publish waits up to {@code maxWait} for the lease.
-     * An unresponsive node stays recorded as live for {@code tickTime}, and a barrier must wait that long for a node
-     * without leases.
+     * Registers with the transport, which must not have started yet. A publish waits up to {@code maxWait} for the
+     * lease. {@code tickTime} is the failure detection time, which a definition change may have to wait for if an
+     * unresponsive node does not use leases.
      */
     public LeaseService(Dependencies deps, Duration maxWait, Duration tickTime) {
         store = deps.store();
@@ -70,7 +70,7 @@ public final class LeaseService implements MetadataPropagation {
                 executor,
                 deps.clock(),
                 tickTime.plus(BARRIER_MARGIN).toNanos());
-        // A backlog of client traffic must not make the lease expire.
+        // Use the replication traffic class, so that a backlog of client traffic cannot make the lease expire.
         leaseRequests = PeerRequests.register(
                 deps.transport(), PeerServiceId.ROUTING_LEASE, TrafficClass.LIVE, executor, grantor::onLeaseRequest);
         barrierRequests = PeerRequests.register(
@@ -90,7 +90,7 @@ public final class LeaseService implements MetadataPropagation {
         return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
     }
 
-    /** Stops routing permanently, and notifies the other nodes. */
+    /** Permanently releases this node's routing lease, and notifies the other nodes. */
     public void release() {
         lease.release();
     }

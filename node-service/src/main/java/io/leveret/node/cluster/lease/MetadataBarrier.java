@@ -23,12 +23,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until no node can route without this node's definitions. Each other broker must have applied them, have exited,
- * or have lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new binding, and be dropped
- * and confirmed.
+ * Waits until no node can route messages with definitions older than this node's. Each other broker must have applied
+ * them, have exited, or have lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new
+ * binding, and be confirmed although it was dropped.
  *
  * <p>Only one round of requests is in flight at a time, shared by all callers whose definitions version it covers.
- * Thread-safe. Bound: one entry per caller.
+ * Thread-safe. Holds one entry per waiting caller.
  */
 final class MetadataBarrier {
     private final LeaseContext context;
@@ -37,7 +37,7 @@ final class MetadataBarrier {
     private final NodeClock clock;
     private final long timeoutNanos;
 
-    /** The last definitions version that has passed the barrier. */
+    /** The latest definitions version for which no node can still be routing with an older one. */
     private volatile @Nullable LogPosition propagatedVersion;
 
     private @Nullable Round currentRound;
@@ -53,8 +53,8 @@ final class MetadataBarrier {
     }
 
     /**
-     * Completes when the current definitions have passed the barrier. Fails with
-     * {@link DefinitionsUnavailableException} if, after the timeout, some node may still route with older definitions.
+     * Completes when no node can route with definitions older than the current ones. Fails with
+     * {@link DefinitionsUnavailableException} if that is still uncertain after the timeout.
      */
     CompletionStage<@Nullable Void> whenPropagated() {
         LogPosition version = context.definitionsVersion();
@@ -165,8 +165,8 @@ final class MetadataBarrier {
         }
 
         /**
-         * Whether the node's lease has expired for certain. Every lease has a grantor in the acknowledging majority,
-         * and that grantor's later grants include the change.
+         * Whether the node's routing lease has certainly expired. The majority that applied the change includes a
+         * grantor of every lease, and any lease that it grants later requires the change.
          */
         private boolean hasLostLease(NodeName node, PeerState state) {
             Set<NodeName> voters = context.voters();
@@ -184,7 +184,7 @@ final class MetadataBarrier {
                     return false;
                 }
             }
-            // Right after an upgrade, a node that has never requested a lease may be unaware that it needs one.
+            // Just after an upgrade, a node that never requested a lease may still be routing without one.
             return usesLeases || state == PeerState.DOWN;
         }
 

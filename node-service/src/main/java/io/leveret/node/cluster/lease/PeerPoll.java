@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends one request to several nodes, and retries until enough of them have responded or the timeout expires. Owned by
- * one executor. Bound: one request in flight per node.
+ * one executor. At most one request is in flight per node.
  */
 abstract class PeerPoll {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -36,7 +36,7 @@ abstract class PeerPoll {
 
     abstract void onResponse(NodeName node, ByteBuffer response);
 
-    /** Checked after each response and before each retry. */
+    /** Whether enough responses have arrived. Checked after each response and before each retry. */
     abstract boolean isSatisfied();
 
     /** Starts polling. Completes on the executor, with true once the responses suffice or false on timeout. */

@@ -24,16 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's permission to route. While the lease is valid, its definitions include every change that any node has
- * acknowledged.
+ * A lease that allows this node to route messages. While it is valid, the node's definitions include every change that
+ * any node has confirmed to a client.
  *
- * <p>A renewal requests the definitions version from the voters. Half of the voters intersect every majority, so once
- * that many have responded and this node has applied those versions, the lease is valid for
- * {@link LeaseGrantor#LEASE_NANOS} from the moment of the request. Renewals bypass the Raft leader, so an election does
- * not interrupt them.
+ * <p>A renewal requests the definitions version from the Raft voters. Any half of them overlaps every majority, so once
+ * half have responded and this node has applied their versions, the lease is valid for {@link LeaseGrantor#LEASE_NANOS}
+ * from the time of the request. Renewals bypass the Raft leader, so an election does not interrupt them.
  *
- * <p>The public methods are thread-safe; everything else is owned by one executor. Bound: one renewal, and one waiter
- * per caller.
+ * <p>The public methods are thread-safe; everything else is owned by one executor. At most one renewal is in flight,
+ * and there is one waiter per caller.
  */
 final class RoutingLease {
     private static final Logger LOG = LoggerFactory.getLogger(RoutingLease.class);
@@ -46,7 +45,10 @@ final class RoutingLease {
     private final long maxWaitNanos;
 
     private volatile long expiryNanos;
-    /** Set while some member cannot grant leases. Barriers then wait for this node until it is recorded as down. */
+    /**
+     * True while some cluster member lacks lease support. This node then routes without a lease, and definition changes
+     * wait until it has applied them or is recorded as down.
+     */
     private volatile boolean isExempt;
 
     private List<CompletableFuture<@Nullable Void>> waiters = new ArrayList<>();
@@ -86,7 +88,7 @@ final class RoutingLease {
         return waiter;
     }
 
-    /** Releases the lease permanently, so that barriers need not wait for it to expire after this node stops. */
+    /** Releases the lease permanently, so that definition changes need not wait for its expiry after a shutdown. */
     public void release() {
         executor.execute(() -> {
             isReleased = true;
@@ -125,8 +127,8 @@ final class RoutingLease {
     }
 
     /**
-     * Extends the lease once the granted versions are applied. No renewal starts in the meantime, so a node that cannot
-     * apply the log stops collecting grants, which would delay barriers.
+     * Extends the lease once this node has applied the definitions versions that the voters reported. No renewal starts
+     * meanwhile, so a lagging node does not keep acquiring leases that would delay definition changes.
      */
     private void applyGrants(Collection<Grant> grants, long requestedAt) {
         CompletableFuture.allOf(grants.stream()
@@ -173,7 +175,7 @@ final class RoutingLease {
         return taken;
     }
 
-    /** Collects grants from half of the voters. If this node is a voter, it counts as one of them. */
+    /** One lease renewal, which needs responses from half of the Raft voters. This node counts if it is a voter. */
     private final class Renewal extends PeerPoll {
         final Map<NodeName, Grant> grants = new HashMap<>();
 

@@ -1,6 +1,6 @@
 /**
- * Prevents a node from routing with stale definitions, by means of the routing lease and a barrier that each definition
- * change passes before it is acknowledged. See docs/internals/replication.md, "Routing lease".
+ * Prevents a node from routing with stale definitions. Routing requires a lease, and a change is confirmed only once
+ * all lease holders have it. See docs/internals/replication.md, "Routing lease".
  */
 @NullMarked
 package io.leveret.node.cluster.lease;

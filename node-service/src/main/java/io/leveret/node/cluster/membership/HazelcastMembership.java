@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link Membership} backed by Hazelcast, which only maintains the member list: it stores no data, runs no code and
  * accepts no clients. A member returns from a network split with a new Hazelcast id, so a process is identified by its
- * data directory and boot instead, and each event triggers a diff of the whole list.
+ * data directory and start counter instead, and each event triggers a diff of the whole list.
  *
  * <p>Hazelcast shuts itself down when the other members reject it, as they do while merging after a split. It is then
  * restarted, and the list is empty in the meantime. Events arrive on a Hazelcast thread.
@@ -34,8 +34,8 @@ public final class HazelcastMembership implements Membership, Closeable {
     private static final long RESTART_DELAY_SECONDS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
     /**
-     * One lock per address. A startup cannot be aborted, so it may outlast its broker and still hold the port. The next
-     * broker in this process then waits for the lock.
+     * One lock per listen address. Hazelcast's startup cannot be aborted, so it may still hold the port after the
+     * broker has stopped. A broker restarted in the same JVM then waits for the lock.
      */
     private static final Map<String, Semaphore> ADDRESS_LOCKS = new ConcurrentHashMap<>();
 
@@ -156,7 +156,7 @@ public final class HazelcastMembership implements Membership, Closeable {
             TreeMap<NodeName, Member> byNode = new TreeMap<>();
             for (com.hazelcast.cluster.Member peer : cluster.getMembers()) {
                 Member member = MemberAttributes.read(peer.getAttributes());
-                // A node's old process stays listed until its failure is detected. The newer one wins.
+                // After a restart, a node's old process stays listed until it times out. Keep the newer one.
                 if (member != null) {
                     byNode.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
                 }
@@ -175,7 +175,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         memberList.addListener(listener);
     }
 
-    /** Call after {@link #start}. The wait is bounded, because Hazelcast's startup may block on other nodes. */
+    /** Stops Hazelcast; call only after {@link #start}. Waits with a timeout, as its startup may be blocked. */
     @Override
     public void close() {
         isClosed = true;

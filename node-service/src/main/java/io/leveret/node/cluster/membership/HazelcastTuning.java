@@ -16,13 +16,13 @@ final class HazelcastTuning {
     private static final int CONNECTION_MONITOR_INTERVAL_MILLIS = 100;
     private static final int CONNECT_TIMEOUT_SECONDS = 2;
     private static final int MERGE_DELAY_SECONDS = 5;
-    /** No data is stored, and fewer partitions mean fewer messages. */
+    /** Kept small, because Hazelcast stores no data here, and fewer partitions mean less network traffic. */
     private static final int PARTITIONS = 3;
 
     private static final String NONEXISTENT_CLASS = "io.leveret.none";
     /**
-     * Members send each other these classes in serialised exceptions. One of them signals a retry, and a member that
-     * cannot deserialise it waits several seconds before taking over from a failed member.
+     * Classes that Hazelcast members send each other in serialised exceptions. A member that cannot deserialise a
+     * retryable exception waits several seconds before taking over from a failed member.
      */
     private static final String[] ALLOWED_RESPONSE_CLASSES = {
         "com.hazelcast.spi.exception.RetryableException",
@@ -61,7 +61,7 @@ final class HazelcastTuning {
     }
 
     private static void configureNetwork(Config config, MembershipSettings settings) {
-        // This endpoint accepts only members. Clients are refused, so they cannot be used to submit code.
+        // Configure only a member endpoint, so that Hazelcast clients cannot connect and submit code.
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
         network.setEnabled(true);
         ServerSocketEndpointConfig endpoint = new ServerSocketEndpointConfig();

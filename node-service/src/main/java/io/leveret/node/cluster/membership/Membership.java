@@ -3,9 +3,9 @@ package io.leveret.node.cluster.membership;
 import io.leveret.model.NodeName;
 import java.util.SortedMap;
 
-/** Reports which processes appear to be alive. Only a hint: the metadata is authoritative. Thread-safe. */
+/** Reports which nodes appear to be alive. Only a hint: the Raft metadata is authoritative. Thread-safe. */
 public interface Membership {
-    /** Returns all currently visible processes, including this one. */
+    /** Returns all nodes that are currently reachable, including this one. */
     SortedMap<NodeName, Member> members();
 
     /** Adds a listener for all future membership changes. */

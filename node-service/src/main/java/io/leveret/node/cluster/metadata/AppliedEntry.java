@@ -5,15 +5,15 @@ import io.leveret.node.broker.message.RecordWriter;
 
 /**
  * Identifies a metadata log entry that a node has applied. Raft assumes that entries with the same term and index are
- * identical, but they may differ once a majority has included a rolled-back disk, so the checksum is compared too.
+ * identical, but that can fail if a voter's disk was rolled back, so the checksum is compared too.
  *
  * @param generation the generation of the Raft group
  */
 public record AppliedEntry(int generation, long term, long index, int checksum) {
 
-    /** Result of comparing a node's metadata with entries applied by another node. Ordinals are sent over the link. */
+    /** Result of comparing a node's metadata log with another node's. Sent by ordinal, so keep the order. */
     public enum Match {
-        /** The node has not reached the entries yet, or is in a different generation. */
+        /** The node has not applied the entries yet, or belongs to a different generation of the Raft group. */
         UNKNOWN,
         /** The node applied the same entries, as far as its remaining log shows. */
         SAME,

@@ -20,8 +20,8 @@ public final class BootstrapDefinitions {
     private BootstrapDefinitions() {}
 
     /**
-     * Returns the command that every node proposes at startup. Only the first one takes effect. The cluster id is
-     * random bytes, and the user is null if the users come from a definitions file.
+     * Returns the command that creates the initial definitions. Every node proposes it at startup, but only the first
+     * takes effect. {@code clusterId} is random; {@code user} is null if users come from a definitions file.
      */
     public static ClusterCommand.Form formCommand(
             String clusterName, byte[] clusterId, List<VhostName> vhosts, @Nullable BootstrapUser user) {

@@ -39,7 +39,7 @@ public final class ChangeProposer {
         }
         DefinitionChange inner =
                 change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
-        // A queue declaration needs its own command, so it is unwrapped. Applying it after a promotion is harmless.
+        // Unwrap a replicated queue declaration, as it needs a Declare command. That is harmless even after failover.
         return limits.admit(
                 inner,
                 store.cluster(),
@@ -52,7 +52,7 @@ public final class ChangeProposer {
         }
         return proposer.apply(declareCommand(declare, store.cluster()), author).thenCompose(outcome -> {
             if (outcome.isRefused() && outcome.requireRefusal().kind() == RefusalKind.UNAVAILABLE) {
-                // All chosen nodes have gone down in the meantime. Choose again from an up-to-date image.
+                // All chosen nodes have gone down in the meantime. Choose again from the latest metadata.
                 return store.clusterUpToDate()
                         .thenCompose(image -> proposer.apply(declareCommand(declare, image), author));
             }

@@ -11,11 +11,11 @@ import java.util.UUID;
 
 /**
  * A command in the metadata log. See docs/internals/replication.md, "Metadata commands". Commands identify a queue by
- * its incarnation. A multi-queue command applies to each queue that meets its preconditions, and is refused as stale if
- * none does.
+ * its unique id (incarnation). A multi-queue command applies to each queue that meets the preconditions, and is refused
+ * as stale if none does.
  */
 public sealed interface ClusterCommand {
-    /** Whether confirms block until other nodes apply this command, so it must not wait for a Raft heartbeat. */
+    /** Whether publisher confirms wait on this command, so that other nodes must be notified of it immediately. */
     default boolean blocksConfirms() {
         return this instanceof Move
                 || this instanceof NodeLeaving
@@ -23,7 +23,7 @@ public sealed interface ClusterCommand {
                 || this instanceof TakeOver;
     }
 
-    /** Applies a definition change that does not place a queue. Queues are declared with {@link Declare}. */
+    /** Applies a definition change other than a queue declaration, for which there is {@link Declare}. */
     record Define(DefinitionChange change) implements ClusterCommand {}
 
     /** Declares a queue on the given nodes, leader first. Nodes that can no longer hold a queue are skipped. */
@@ -41,17 +41,18 @@ public sealed interface ClusterCommand {
             implements ClusterCommand {}
 
     /**
-     * A {@link NodeUp} from a node that still has replicas which the metadata no longer lists. They become abandoned
-     * replicas, so their leaders merge them. Requires {@link Feature#DISK_RECOVERY}.
+     * A {@link NodeUp} from a node whose disk holds replicas that the metadata no longer lists. Their queues' leaders
+     * then recover any missing messages from them. Requires {@link Feature#DISK_RECOVERY}.
      *
-     * @param replicas the replicas' generations, keyed by queue incarnation
+     * @param replicas the generation of each such replica, keyed by queue incarnation
      */
     record NodeBack(NodeUp up, Map<Long, Long> replicas) implements ClusterCommand {}
 
     /**
      * Deletes the non-durable exchanges after the whole cluster was down. Requires {@link Feature#TRANSIENT_EXCHANGES}.
      *
-     * @param exitedBoots the processes that have exited; the command is stale if any other process is recorded as live
+     * @param exitedBoots the node processes known to have exited; the command is refused if any other is recorded as
+     *     live
      */
     record DeleteTransientExchanges(Map<NodeName, Long> exitedBoots) implements ClusterCommand {}
 
@@ -76,10 +77,10 @@ public sealed interface ClusterCommand {
      */
     record RenameNode(NodeName from, NodeName to) implements ClusterCommand {}
 
-    /** Records a node's address. The founders (all voters known to it) are ignored once any address exists. */
+    /** Records a node's address. The first such command also records the addresses of {@code founders}. */
     record PutAddress(MemberAddress address, List<MemberAddress> founders) implements ClusterCommand {}
 
-    /** Opens an epoch: the new leader has taken over and may commit. */
+    /** Records that a queue's new leader has completed its takeover, and may commit in its epoch. */
     record Open(List<Step> steps) implements ClusterCommand {
         public record Step(long incarnation, long epoch) {}
     }
@@ -95,8 +96,8 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Removes a lagging node's mirrors from the in-sync sets of all queues that are led by {@code leader} and can spare
-     * them. Requires {@link Feature#EARLY_FAILOVER}.
+     * Removes a lagging node's mirrors from the in-sync sets of the queues led by {@code leader}, where enough in-sync
+     * replicas remain. Requires {@link Feature#EARLY_FAILOVER}.
      */
     record Evict(NodeName node, long boot, NodeName leader) implements ClusterCommand {}
 
@@ -108,7 +109,7 @@ public sealed interface ClusterCommand {
         public record Step(long incarnation, NodeName to, long epoch, long version) {}
     }
 
-    /** Records that the messages which only an abandoned replica held have been merged back into the queue. */
+    /** Records that messages lost in an unclean failover have been recovered from the replica that held them. */
     record MergeDone(List<Step> steps) implements ClusterCommand {
         public record Step(long incarnation, NodeName node, long epoch, long version) {}
     }
@@ -127,7 +128,7 @@ public sealed interface ClusterCommand {
 
     /** Removes a node's replica. The node then deletes the replica's files. */
     record RemoveReplica(List<Step> steps) implements ClusterCommand {
-        /** @param isForced whether an operator accepts the loss of messages that only an abandoned replica holds */
+        /** @param isForced whether to proceed even if messages that only an out-of-sync replica holds may be lost */
         public record Step(long incarnation, NodeName node, long version, boolean isForced) {}
     }
 
@@ -139,18 +140,18 @@ public sealed interface ClusterCommand {
         public record Step(long incarnation, long epoch) {}
     }
 
-    /** Assigns a cluster-wide singleton task to a process. Refused as stale while a live process owns the task. */
+    /** Assigns a cluster-wide singleton task to a node. Refused while a live node owns the task. */
     record TakeTask(String task, NodeName node, long boot) implements ClusterCommand {}
 
-    /** Releases a task, so that another process may claim it. */
+    /** Releases a cluster-wide singleton task, so that another node may take it. */
     record LeaveTask(String task, NodeName node, long boot) implements ClusterCommand {}
 
-    /** Forces the most up-to-date live replica to become the leader, regardless of the policy. */
+    /** Makes the most up-to-date live replica the leader of a leaderless queue, even if it is out of sync. */
     record ForceLeader(long incarnation) implements ClusterCommand {}
 
-    /** The first command after a forced boot. Commands may have been lost, so new ids need a new generation. */
+    /** Raises the generation in new ids after force_boot, so that they cannot repeat ids from lost commands. */
     record RaiseGeneration(int generation) implements ClusterCommand {}
 
-    /** Wraps a command in a log that was converted from format 1. It is never proposed. */
+    /** Wraps a command converted from the version 1 log format. Never proposed by a running node. */
     record OfFormatOne(ClusterCommand command) implements ClusterCommand {}
 }

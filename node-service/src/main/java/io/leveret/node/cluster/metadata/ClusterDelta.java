@@ -8,9 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that one command made to the image.
+ * The changes that one command made to the cluster metadata.
  *
- * @param isReload true if a whole image was installed; the lists are then empty, and anything may have changed
+ * @param isReload true if the metadata was replaced as a whole; the lists are then empty, and anything may have changed
  * @param nodes the nodes whose record has changed
  * @param isDeliberateDeletion whether any deleted queues were deleted deliberately (by a client, an operator, expiry or
  *     auto-delete) rather than lost

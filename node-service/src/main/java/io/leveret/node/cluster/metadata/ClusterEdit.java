@@ -25,9 +25,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Builds the next image from an image and one log entry, and collects the delta. Not thread-safe. */
+/** Builds the next {@link ClusterImage} while one log entry is applied, and collects the changes. Not thread-safe. */
 public final class ClusterEdit {
-    /** Exceeds the number of proposals that a client may have in flight, so no needed result is dropped. */
+    /** Outcomes kept per node to deduplicate retried proposals. Exceeds the number that can be in flight. */
     static final int MAX_RESULTS_PER_CLIENT = 4096;
 
     static final int GENERATION_SHIFT = 48;
@@ -47,7 +47,7 @@ public final class ClusterEdit {
     boolean isFormed;
     long index;
 
-    /** Whether the command comes from a format 1 log, and keeps its original semantics. See {@link V1MetadataRules}. */
+    /** Whether the command is from a version 1 log, and so follows {@link V1MetadataRules}. */
     boolean isV1Command;
 
     /** See {@link ClusterDelta#isDeliberateDeletion}. */
@@ -59,7 +59,7 @@ public final class ClusterEdit {
     private final List<Promotion> promotions = new ArrayList<>();
     private final Map<VhostName, PolicyMatcher> matchers = new HashMap<>();
 
-    /** Starts from the empty image. */
+    /** Starts from empty cluster metadata. */
     ClusterEdit() {}
 
     public ClusterEdit(ClusterImage base, long entryIndex) {
@@ -93,18 +93,18 @@ public final class ClusterEdit {
                 isDeliberateDeletion);
     }
 
-    /** Returns a number above the given one, and above any number issued by metadata that a forced boot has lost. */
+    /** Returns an id greater than {@code number}, and greater than any id issued before the last force_boot. */
     long nextAbove(long number) {
         return Math.max(number, ((long) generation << GENERATION_SHIFT)) + 1;
     }
 
-    /** Allocates the generation for a new, empty replica. It is unique across all replicas of all queues. */
+    /** Allocates the generation of a new, empty replica: an id that is unique across all queues. */
     long nextReplicaGeneration() {
         lastReplicaGeneration = nextAbove(lastReplicaGeneration);
         return lastReplicaGeneration;
     }
 
-    /** Returns the incarnation of the queue that this log entry creates. */
+    /** Returns the unique id (incarnation) for a queue that the current log entry creates. */
     long incarnation() {
         return ((long) generation << GENERATION_SHIFT) + index;
     }
@@ -158,7 +158,7 @@ public final class ClusterEdit {
                 vhost -> new PolicyMatcher(
                         definitions.policies(vhost).values(),
                         definitions.operatorPolicies(vhost).values()));
-        // Format 1 had no quorum queues, and ignored the argument.
+        // Version 1 of the metadata format had no quorum queues, and ignored x-queue-type.
         return (isV1Command && queue.type().replicatesByMajority()
                         ? matcher.forQueue(name.value())
                         : matcher.forQueue(queue))

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The cluster's agreed state as of one metadata log entry. The next image depends only on this image and the next
- * entry, so all nodes that have applied the same entries have the same image. Immutable.
+ * An immutable snapshot of the cluster metadata as of one log entry. Each snapshot depends only on the previous one and
+ * the next entry, so all nodes that have applied the same entries have the same snapshot.
  */
 public final class ClusterImage {
     public static final ClusterImage EMPTY = new ClusterEdit().image();
 
-    /** Outcomes are stored in the image, so this omits the exception's message, which may differ between nodes. */
+    /** Outcome of a command that threw. It is replicated state, so it omits the node-specific exception message. */
     private static final Outcome INTERNAL_ERROR_OUTCOME = Outcome.refused(
             RefusalKind.PRECONDITION_FAILED,
             "the change cannot be applied because of an internal error, and has no effect: see the log of any node");
@@ -47,7 +47,7 @@ public final class ClusterImage {
     final TreePMap<String, TaskOwner> tasks;
 
     final int lastNodeNumber;
-    /** The most recently allocated replica generation. */
+    /** The generation (a cluster-wide unique id) that was assigned to the most recently created replica. */
     public final long lastReplicaGeneration;
 
     final int generation;
@@ -71,10 +71,10 @@ public final class ClusterImage {
         this.index = edit.index;
     }
 
-    /** The outcomes of one client's most recent proposals. */
+    /** The outcomes of one node's most recent proposals, kept so that a retry is not applied twice. */
     public record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
 
-    /** The result of applying a command. If its rule threw, the command is refused and the error is for logging. */
+    /** The result of applying a command. If that threw, the command is refused, and {@code error} is set. */
     public record Applied(
             ClusterImage image,
             Outcome outcome,
@@ -191,12 +191,12 @@ public final class ClusterImage {
         return loads.getOrDefault(name, NodeLoad.NONE);
     }
 
-    /** Returns the live owner of each cluster-wide task. The same instance is returned until a task changes. */
+    /** Returns the owner of each cluster-wide singleton task. The map instance changes only when an owner does. */
     public SortedMap<String, TaskOwner> tasks() {
         return tasks;
     }
 
-    /** Returns the cluster generation, which each forced boot without a majority increases. */
+    /** Returns the cluster generation, which increases whenever force_boot starts a node without a majority. */
     public int generation() {
         return generation;
     }
@@ -206,22 +206,22 @@ public final class ClusterImage {
         return isFormed;
     }
 
-    /** Returns the latest command's index, which grows with each command and is at least its log entry's index. */
+    /** Returns the index of the last applied command. It may exceed the Raft index of the command's log entry. */
     public long index() {
         return index;
     }
 
-    /** Applies a command without deduplication. */
+    /** Applies a command without checking whether it is a retry of an earlier proposal. */
     public Applied apply(long entryIndex, ClusterCommand command) {
         return applyRule(entryIndex, command, (edit, outcome) -> {});
     }
 
     /**
-     * Applies a command's rule. Rules are deterministic, so a rule that throws does so on every node, and all nodes
-     * refuse the command. An {@link Error} is not caught: running out of memory or stack affects only one node, which
-     * must stop rather than diverge.
+     * Applies a command. This is deterministic, so a command that throws does so on every node, and all nodes refuse
+     * it. An {@link Error} is not caught: running out of memory or stack affects only one node, which must stop rather
+     * than diverge.
      */
-    @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node on every restart
+    @SuppressWarnings("IllegalCatch") // a logged command that throws would otherwise stop every node on every restart
     private Applied applyRule(long entryIndex, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> recorder) {
         ClusterEdit edit = new ClusterEdit(this, entryIndex);
         Outcome outcome;
@@ -243,7 +243,7 @@ public final class ClusterImage {
         ClientResults client = results.get(id.node());
         boolean isSameStore = client != null && client.storeId().equals(id.storeId());
         if (client != null && isSameStore && id.boot() < client.boot()) {
-            // The proposing process has exited, so nothing waits for the outcome, and its results were dropped.
+            // The proposing node has restarted since, so no one awaits the outcome, and retries cannot be detected.
             Outcome outcome = Outcome.refused(RefusalKind.STALE, "proposed by an earlier boot");
             return new Applied(edit.image(), outcome, ClusterDelta.NONE);
         }

@@ -11,8 +11,8 @@ import java.util.UUID;
  * @param storeId identifies the data directory; a different id means an empty disk
  * @param boot increases with each start of the process
  * @param isLive whether no failure or shutdown has been recorded since the last NodeUp
- * @param isDraining whether the node is excluded from receiving leaders
- * @param upSince the index of the NodeUp that recorded this boot
+ * @param isDraining whether the node is in maintenance mode, and gets no queue leaders
+ * @param upSince the log index of the NodeUp that recorded the current process
  */
 public record ClusterNode(
         NodeName name,

@@ -120,7 +120,7 @@ public final class CommandCodec {
         return out.finishWithChecksum();
     }
 
-    /** Decodes the proposals of a non-empty entry. @throws CodecException if {@link #group} did not produce it */
+    /** Decodes the proposals of a non-empty log entry, or throws {@link CodecException} if it is malformed. */
     public static List<Proposal> ungroup(byte[] entry) {
         if (entry[0] != GROUP_MARKER) {
             return List.of(decode(entry));

@@ -83,7 +83,7 @@ final class CommandRules {
 
     private CommandRules() {}
 
-    /** Checks a command against the image, then edits the image. A refused command changes nothing. */
+    /** Validates a command against the metadata, and applies it. A refused command changes nothing. */
     private interface Rule<C extends ClusterCommand> {
         Outcome apply(ClusterEdit edit, C command);
     }
@@ -248,7 +248,7 @@ final class CommandRules {
                 Rebuild.Step::incarnation,
                 (placement, step) -> {
                     Replica replica = placement.replica(step.node());
-                    // An abandoned mirror may hold unique messages. Until the epoch is open, a mirror may have to lead.
+                    // Do not wipe a mirror that may hold unrecovered messages, or be needed during a leader change.
                     return placement.epoch() == step.epoch()
                             && placement.leader() != null
                             && replica != null
@@ -305,7 +305,7 @@ final class CommandRules {
                 : edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, List.of()));
     }
 
-    /** Refuses the request of a replaced leader as stale, because the queue may have been used since. */
+    /** Deletes expired queues, unless their leader has changed since the proposal and they may have been used. */
     private static Outcome expire(ClusterEdit edit, Expire command) {
         List<QueueName> queues = new ArrayList<>();
         for (Expire.Step step : command.steps()) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses new definitions that exceed this node's capacity. See docs/operating/alarms.md, "Built-in limits". The check
- * runs before the proposal, because heap sizes differ and a command must have the same effect on every node. Deletions
- * and redeclarations are never refused. Thread-safe.
+ * runs before a change is proposed to Raft, because heap sizes differ and a command must have the same effect on every
+ * node. Deletions and redeclarations are never refused. Thread-safe.
  */
 public final class DefinitionLimits implements MetadataListener {
     /**
@@ -34,10 +34,10 @@ public final class DefinitionLimits implements MetadataListener {
      */
     static final int MAX_SETTINGS = 10_000;
 
-    /** Only settings above this size, which are rare, are checked against their vhost's total size. */
+    /** Only policies and parameters above this size, which are rare, trigger a check of their vhost's size quota. */
     private static final int LARGE_SETTING_BYTES = 4 << 10;
 
-    // Rounded up from the table in BENCHMARKS.md, excluding names and arguments.
+    // Heap cost per object, excluding names and arguments. Rounded up from the measurements in BENCHMARKS.md.
     private static final int VHOST_BYTES = 1_000;
     private static final int USER_BYTES = 1_000;
     private static final int PERMISSION_BYTES = 300;
@@ -54,13 +54,13 @@ public final class DefinitionLimits implements MetadataListener {
     private final AtomicLong proposedBytes = new AtomicLong();
     private volatile LongSupplier clientBytes = () -> 0;
 
-    /** The instance must be notified of every change, starting from the empty image. */
+    /** Creates the limits. The caller must pass on every metadata change, starting from empty metadata. */
     public DefinitionLimits(NodeName self, long heapBytes) {
         this.self = self;
         this.heapBytes = heapBytes;
     }
 
-    /** Restricts definitions to the heap that remains after the given client usage. */
+    /** Limits definitions to the heap that clients leave free. The supplier returns the bytes that clients use. */
     public void shareHeapWith(LongSupplier clientUsage) {
         clientBytes = clientUsage;
     }

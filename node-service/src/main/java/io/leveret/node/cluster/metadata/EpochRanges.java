@@ -6,17 +6,18 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 
 /**
- * Keeps the epoch ranges of an active and a passive cluster disjoint, so that a message has the same id in both. Each
- * replicated vhost has an epoch base. Every new epoch requires a command, so no epoch exceeds the base plus the
- * metadata index. The passive vhost's base is far above the active one's. Deterministic.
+ * Keeps the leader epochs of an active and a passive cluster in disjoint ranges, so that a message can have the same id
+ * in both. Each replicated vhost has an epoch base, at which its range starts. Every new epoch requires a metadata
+ * command, so no epoch exceeds the base plus the metadata log index. The passive vhost's base is set far above the
+ * active one's. Deterministic.
  */
 public final class EpochRanges {
     private static final long COUNTER_MASK = (1L << ClusterEdit.GENERATION_SHIFT) - 1;
 
-    /** Distance between the two bases. Allows for 65,000 role changes. */
+    /** Gap between the active and the passive cluster's epoch bases. Leaves space for 65,000 role changes. */
     private static final long BASE_GAP = 1L << 32;
 
-    /** Exceeds the number of log entries that a forced boot can lose. */
+    /** Number of epochs to skip after force_boot. Exceeds the number of metadata log entries that it can lose. */
     private static final long FORCED_BOOT_STEP = 1L << 28;
 
     private EpochRanges() {}
@@ -26,7 +27,7 @@ public final class EpochRanges {
         return withGeneration(image.definitions().replication(vhost).epochBase(), image.generation());
     }
 
-    /** Returns the base that a passive vhost needs, which is its current base if that is high enough. */
+    /** Returns an epoch base for a passive vhost that is far enough above the active cluster's epochs. */
     public static long requiredPassiveBase(ClusterImage image, VhostName vhost, long activeBase, long activeIndex) {
         long localBase = base(image, vhost);
         long activeCounter = (activeBase & COUNTER_MASK) + activeIndex;
@@ -41,14 +42,14 @@ public final class EpochRanges {
                 + (base & COUNTER_MASK);
     }
 
-    /** Returns a new queue's first epoch. In a replicated vhost, it exceeds those of earlier incarnations. */
+    /** Returns a new queue's first epoch. In a replicated vhost, it exceeds all epochs of deleted queues. */
     static long firstEpoch(ClusterEdit edit, VhostName vhost) {
         VhostReplicationState replication =
                 edit.definitions.internal().replications().get(vhost);
         return edit.nextAbove(replication == null ? 0 : replication.epochBase() + edit.index);
     }
 
-    /** Applies the change, and gives all queues a new epoch if it raises the base. */
+    /** Changes a vhost's replication state. If that raises its epoch base, each of its queues gets a new epoch. */
     static Outcome setReplication(ClusterEdit edit, DefinitionChange.SetReplication change) {
         long previousBase =
                 withGeneration(edit.definitions.replication(change.vhost()).epochBase(), edit.generation);
@@ -64,8 +65,8 @@ public final class EpochRanges {
     }
 
     /**
-     * Skips the epochs that a forced boot may have lost. Raising the generation is not enough, because a base may carry
-     * a later generation from the other cluster.
+     * Raises each vhost's epoch base past the epochs that force_boot may have lost. Incrementing the cluster generation
+     * is not enough, because a base may already contain a later generation from the other cluster.
      */
     static void skipLostEpochs(ClusterEdit edit) {
         edit.definitions.internal().replications().forEach((vhost, state) -> {

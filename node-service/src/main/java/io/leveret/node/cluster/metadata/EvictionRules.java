@@ -13,8 +13,9 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * Rules for the commands that stop waiting for a node that is still recorded as live. Each applies only those effects
- * of {@link ClusterCommand.NodeDown} that lose no data and that a later join can undo.
+ * Applies the metadata commands that evict a lagging mirror or replace an unresponsive leader before its node is
+ * declared down. They have only those effects of {@link ClusterCommand.NodeDown} that lose no data, and that are undone
+ * when the replica rejoins the in-sync set.
  */
 public final class EvictionRules {
 
@@ -28,7 +29,7 @@ public final class EvictionRules {
         return applyTo(edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
-    /** Whether the command must wait for zone-aware eviction, because it would leave a queue in a single zone. */
+    /** Whether the eviction would leave a queue in a single zone because zone-aware eviction is not enabled yet. */
     public static boolean breaksZoneRedundancy(ClusterImage image, Evict command) {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
@@ -38,7 +39,7 @@ public final class EvictionRules {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
 
-    /** Whether one of the nodes survives the loss of any zone. A node without a zone counts as its own zone. */
+    /** Whether losing any one zone leaves at least one of the nodes. A node without a zone is its own zone. */
     public static boolean spansZones(ClusterImage image, List<NodeName> nodes) {
         if (nodes.size() < 2) {
             return false;
@@ -102,7 +103,7 @@ public final class EvictionRules {
                         definition.type().replicatesByMajority(), ClusterImage.dataNodeCount(edit.nodes.values()));
     }
 
-    /** Applies the command to each matching queue. While a queue has a leader, all its in-sync replicas are live. */
+    /** Treats the node as failed for each matching queue. A queue with a leader has only live in-sync replicas. */
     private static Outcome applyTo(ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> isAffected) {
         ClusterNode recorded = edit.nodes.get(node);
         boolean isChanged = false;

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
  * persisted, so a constant must never be renamed or removed.
  */
 public enum Feature {
-    /** An older leader cannot export the messages of its queue. */
+    /** Needs a flag because a leader on an older release cannot export the messages of its queue. */
     QUEUE_BACKUP("Back up the messages of queues"),
 
     /** An older node cannot apply {@link ClusterCommand.RenameNode}. */
     NODE_RENAMING("Give a node another name"),
 
-    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not report its progress to its peers. */
+    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not report its disk's progress to peers. */
     DISK_RECOVERY("Detect a data directory that was unmounted or restored, and merge its messages"),
     /** An older node counts internal queues against max-queues when it applies a declaration. */
     INTERNAL_QUEUES("Do not count internal queues against max-queues"),
@@ -24,26 +24,26 @@ public enum Feature {
     /** An older node does not support passive vhosts, and cannot read a replicated message. */
     PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster"),
 
-    /** An older node would deliver the stored BCC header. */
+    /** Needs a flag because an older node would deliver the stored BCC header to consumers. */
     BCC_KEYS("Keep the BCC keys of a message for dead-lettering"),
 
-    /** An older leader cannot decode checksum and consumer requests, and an older node drops a federation name. */
+    /** An older node cannot decode a passive cluster's checksum and consumer requests, and drops federation names. */
     STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it"),
 
-    /** An older node drops the lineage markers of a replicated vhost. */
+    /** An older node drops the markers that record which history a passive vhost has copied. */
     REPLICATION_HISTORY("Let each passive cluster mark the history that it copies"),
 
     /** An older node cannot apply {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
     EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down"),
 
-    /** An older node drops the zones of nodes, and mistakes a {@link ReplicaMove} for a bridge. */
+    /** An older node drops the nodes' zones, and mistakes a {@link ReplicaMove} task for a shovel or similar task. */
     REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance"),
-    /** An older node cannot read an author's grant, or mistakes the author for an internal user. */
+    /** An older node cannot read the stored permissions of an external user, or treats that user as internal. */
     EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations"),
 
     /** An older node ignores zones when it applies {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
     ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent"),
-    /** An older node closes the link when it receives a lease request. */
+    /** An older node closes the inter-node link when it receives a request for a routing lease. */
     ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
     /** An older node deletes a non-durable exchange once every node has restarted, even one at a time. */
     TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down"),
@@ -51,7 +51,7 @@ public enum Feature {
     /** An older node cannot report whether its clients use a queue. */
     QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted"),
 
-    /** An older node closes the link when it receives a frame with a shared body. */
+    /** An older node closes the inter-node link if a frame refers to a message body that was sent earlier. */
     SHARED_BODIES("Send a body that is routed to many queues once on each link");
 
     private final String description;
@@ -78,7 +78,7 @@ public enum Feature {
         return flags.stream().filter(flag -> !flags().contains(flag)).toList();
     }
 
-    /** Returns the error message for a cluster or data directory (the subject) that uses unknown flags. */
+    /** Returns the error message for unknown flags. {@code subject} names the cluster or directory that uses them. */
     public static String unsupportedMessage(String subject, List<String> unknownFlags) {
         return subject + " uses the feature flags " + unknownFlags + " of a later release of Leveret."
                 + " Run this node with that release: see docs/operating/upgrading.md";

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * View of the feature flags in an image. Each process announces the features that it supports. A flag is enabled once
- * all members have announced it, and is never disabled. Announcements and flags are both stored in the
+ * View of the feature flags in the cluster metadata. Each process announces the features that it supports. A flag is
+ * enabled once all members have announced it, and is never disabled. Announcements and flags are both stored in the
  * {@link InternalState}.
  *
- * <p>An announcement is valid for one boot only, because the next boot may run an older release. Deterministic.
+ * <p>An announcement is valid only until the node restarts, because it may then run an older release. Deterministic.
  */
 public record FeatureFlags(ClusterImage image) {
     /** Returns the change that enables a flag. */
@@ -32,7 +32,7 @@ public record FeatureFlags(ClusterImage image) {
         return List.copyOf(state().featureFlags());
     }
 
-    /** Returns the members that have not announced the feature. For a node that is down, its last boot counts. */
+    /** Returns the members that have not announced the feature. A stopped node's last announcement still counts. */
     public List<NodeName> nodesLacking(Feature feature) {
         return Stream.concat(image.nodes().keySet().stream(), image.addresses().keySet().stream())
                 .distinct()
@@ -47,7 +47,7 @@ public record FeatureFlags(ClusterImage image) {
         return releaseOf(node).map(InternalState.Release::version).orElse(null);
     }
 
-    /** Returns the changes that this process should propose now, or none if it is not its node's recorded boot. */
+    /** Returns the announcement and flag changes to propose. Empty unless the metadata lists this process's boot. */
     public List<DefinitionChange> changesToPropose(NodeName self, long boot, String version, @Nullable String zone) {
         ClusterNode localNode = image.node(self);
         if (localNode == null || localNode.boot() != boot) {
@@ -71,7 +71,7 @@ public record FeatureFlags(ClusterImage image) {
         return changes;
     }
 
-    /** Whether the node's recorded boot has announced everything that it currently can. */
+    /** Whether the node has announced its release since it last started, including its zone if zones are enabled. */
     public boolean isAnnounced(NodeName node, @Nullable String zone) {
         return releaseOf(node)
                 .filter(release -> Objects.equals(release.zone(), zoneIfSupported(zone)))

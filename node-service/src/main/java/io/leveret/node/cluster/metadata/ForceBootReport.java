@@ -39,7 +39,7 @@ public record ForceBootReport(List<Line> lines) {
     /** One queue's entry: how many messages this node had on disk, and how many of them were restored. */
     public record Line(
             MajorityReport.ReplicaRef queue, QueueOutcome outcome, long storedMessages, long restoredMessages) {
-        /** Returns the number of possible duplicates. Delivery state is lost, so this is every restored message. */
+        /** Returns how many messages may be delivered twice: all restored ones, as their delivery state was lost. */
         public long possibleDuplicates() {
             return restoredMessages;
         }

@@ -6,8 +6,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Isolates a listener's exceptions from the metadata apply thread and from other listeners. Every node applies the same
- * change, so an uncaught exception would stop them all. A failed listener has missed a change, so it immediately
- * receives a full reload, which is repeated on each change until it succeeds. Not thread-safe.
+ * change, so an uncaught exception would stop them all. A listener that throws has missed a change, so it is
+ * immediately called again with the full metadata. That reload is retried on each later change until it succeeds. Not
+ * thread-safe.
  */
 public final class IsolatingListener implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(IsolatingListener.class);

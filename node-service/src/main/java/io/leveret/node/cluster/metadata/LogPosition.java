@@ -2,7 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import java.nio.ByteBuffer;
 
-/** Identifies a committed metadata log entry. Any log of that generation that has it also has all earlier ones. */
+/** Identifies a committed metadata log entry. Within a cluster generation, it also determines all earlier entries. */
 public record LogPosition(int generation, long term, long index) {
     public static LogPosition decode(ByteBuffer in) {
         return new LogPosition(in.getInt(), in.getLong(), in.getLong());

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.metadata;
 
-/** Listener for this node losing or regaining a majority. Called once per change, on a single thread. */
+/** Notified when this node loses or regains the Raft majority. Called once per change, on a single thread. */
 public interface MajorityListener {
-    /** Called when there has been no Raft majority for the pause-after time. This node must stop serving. */
+    /** Called when the Raft majority has been unreachable for the pause-after timeout. The node must stop serving. */
     void onMajorityLost();
 
     /** Called when there is a majority again and this node has caught up with it. */

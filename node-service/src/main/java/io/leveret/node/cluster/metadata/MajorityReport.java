@@ -6,12 +6,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A majority member's view of another node, which requests this report when it suspects a forced boot.
+ * Response to a node that suspects that the cluster was force-booted without it. Describes what a member of the Raft
+ * majority has recorded about the requester.
  *
  * @param node the responding node
- * @param isSettled false while the responder's majority is new, and it may still turn out to have been left behind
- * @param storeId the requester's store id, or null if the cluster has no record of it
- * @param boot the requester's last boot that the cluster has recorded
+ * @param isSettled false until the responder has verified that it did not miss a forced boot itself
+ * @param storeId the id of the requester's data directory, or null if the cluster has no record of it
+ * @param boot the requester's last boot number that the cluster has recorded
  * @param copies the requester's replicas
  * @param formerCopies the replicas that the requester had when the responder was force-booted
  */
@@ -26,10 +27,9 @@ public record MajorityReport(
         List<ReplicaRef> copies,
         List<ReplicaRef> formerCopies) {
     /**
-     * Identifies a replica. Diverged logs may assign the same generation to different queues, so all fields are
-     * compared.
+     * Identifies a replica. All fields are compared, as diverged metadata logs may reuse an id for different queues.
      *
-     * @param replica the replica's generation, which also identifies its journal stream
+     * @param replica the replica's id (its generation), which also identifies its journal stream
      */
     public record ReplicaRef(String vhost, String name, long incarnation, long replica) {
         /** Returns all replicas on a node. */
@@ -40,7 +40,7 @@ public record MajorityReport(
                     .toList();
         }
 
-        /** Returns the queue's replica on a node, with generation 0 if there is none. */
+        /** Returns a reference to the queue's replica on a node. The replica id is 0 if the node has no replica. */
         public static ReplicaRef of(QueuePlacement queue, NodeName node) {
             Replica replica = queue.replica(node);
             return new ReplicaRef(

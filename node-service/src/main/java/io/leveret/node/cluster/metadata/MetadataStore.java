@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster's replicated metadata, as far as this node has applied it. Thread-safe. */
 public interface MetadataStore extends Definitions {
-    /** Returns the latest image that this node has applied. Never blocks. */
+    /** Returns the latest metadata image that this node has applied. Never blocks. */
     ClusterImage cluster();
 
     /**
@@ -19,7 +19,7 @@ public interface MetadataStore extends Definitions {
      */
     CompletionStage<Outcome> propose(ClusterCommand command);
 
-    /** Completes with an image that includes every command acknowledged by any node before this call. */
+    /** Returns a future of metadata that includes every command acknowledged by any node before this call. */
     CompletionStage<ClusterImage> clusterUpToDate();
 
     /** Adds a listener for every command that is applied from now on, in order. */
@@ -39,7 +39,7 @@ public interface MetadataStore extends Definitions {
 
     NodeName localNode();
 
-    /** Returns this process's boot number. It is incremented on each start, and persisted before use. */
+    /** Returns the node's boot number, which is incremented on each process start and persisted before use. */
     long boot();
 
     UUID storeId();
@@ -56,9 +56,9 @@ public interface MetadataStore extends Definitions {
         return localNode().equals(raftLeader());
     }
 
-    /** Whether the node has responded to this node, as Raft leader, within about the last second. A hint only. */
+    /** Whether this node, as Raft leader, had a response from the given node in about the last second. A hint only. */
     boolean hasRecentResponseFrom(NodeName node);
 
-    /** Returns false once there has been no Raft majority for the pause-after time, until the majority is back. */
+    /** Returns false if the Raft majority has been unreachable for the pause-after timeout, until it is back. */
     boolean hasMajority();
 }

@@ -15,8 +15,8 @@ import java.util.UUID;
 /**
  * Identifies this process by its data directory's id, which is written once, and its boot number, which is incremented
  * and fsynced before this object is created. A new directory's boot numbers start at the number of seconds since 2026,
- * so a node with a replaced disk gets a higher boot than the cluster has recorded. If its clock is wrong, the store
- * reports the conflict and the next start uses a higher boot. One instance per process. Thread-safe.
+ * so a node with a replaced disk gets a higher number than the cluster has recorded. If the clock is wrong, the
+ * metadata store reports the conflict and the next start uses a higher number. One instance per process. Thread-safe.
  */
 public final class NodeIdentity {
     private static final String FILE_NAME = "identity";
@@ -84,8 +84,8 @@ public final class NodeIdentity {
     }
 
     /**
-     * Durably stores and returns an identity whose boot is above the recorded one. It is meant for the next start, or
-     * for the current one if no other node has seen its boot yet.
+     * Persists and returns an identity with a boot number above the given one. The new identity is for the next start,
+     * or for the running process if no other node has seen its current boot number yet.
      */
     public NodeIdentity raiseBootAbove(long recordedBoot) throws IOException {
         RecordWriter out = new RecordWriter();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates {@link ClusterCommand.NodeDown} or {@link ClusterCommand.NodeLeaving} one queue at a time, so that checking
- * a single queue does not require building a full image. Deterministic. Not thread-safe.
+ * a single queue does not require building a full metadata image. Deterministic. Not thread-safe.
  */
 public final class NodeLossSimulator {
     private final List<NodeName> nodes;
@@ -26,14 +26,14 @@ public final class NodeLossSimulator {
         }
     }
 
-    /** Returns an image with the nodes down but the placements unchanged. Use {@link #placementAfter} for those. */
+    /** Returns the metadata with the nodes marked as down. Queues are unchanged: see {@link #placementAfter}. */
     public ClusterImage imageWithNodesDown() {
         return edit.image();
     }
 
     /**
-     * Returns the queue's resulting placement, or null if it would be deleted. The cluster may detect the nodes in any
-     * order, so this assumes the worst case: the leader goes down last, and no mirror is left to wait for it.
+     * Returns the queue's resulting placement, or null if it would be deleted. The cluster may detect the failures in
+     * any order, so this assumes the worst case, in which the leader's node fails last.
      */
     public @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         NodeName leader = queue.leader();

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Rules for the commands that concern nodes. Such a command updates all of the node's queues atomically. */
+/** Applies the metadata commands that concern nodes. Each command updates all of the node's queues atomically. */
 final class NodeRules {
     private NodeRules() {}
 
-    /** @param returned see {@link ClusterCommand.NodeBack#replicas} */
+    /** @param returned generations of the replicas to merge, by queue: see {@link ClusterCommand.NodeBack#replicas} */
     static Outcome applyNodeUp(ClusterEdit edit, NodeUp command, Map<Long, Long> returned) {
         ClusterNode recorded = edit.nodes.get(command.node());
         boolean isNewBoot = recorded == null || command.boot() > recorded.boot();
@@ -148,7 +148,7 @@ final class NodeRules {
         if (recorded.isLive()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
-        // Release 0.3.0 always forces a leader, and all nodes must apply a command identically.
+        // Release 0.3.0 always forces an election here, and all nodes must apply the command in the same way.
         boolean mayWait = new FeatureFlags(edit.image()).isEnabled(Feature.DISK_RECOVERY);
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
@@ -260,7 +260,7 @@ final class NodeRules {
         return Outcome.DELETED;
     }
 
-    /** Releases the tasks of a node whose process has exited or is presumed dead. */
+    /** Releases the cluster-wide tasks, such as shovels, of a node whose process has exited or is presumed dead. */
     private static void releaseTasks(ClusterEdit edit, NodeName node) {
         edit.tasks.forEach((task, owner) -> {
             if (owner.node().equals(node)) {
@@ -280,7 +280,7 @@ final class NodeRules {
         }
     }
 
-    /** Returns the exclusive queues owned by the node's connections, except for those of the given boot. */
+    /** Returns the node's exclusive queues, except those declared by its current process ({@code liveBoot}). */
     private static List<QueueName> orphanedExclusiveQueues(ClusterEdit edit, NodeName node, @Nullable Long liveBoot) {
         return edit.definitions.owners().entrySet().stream()
                 .filter(entry -> entry.getValue().node().equals(node))

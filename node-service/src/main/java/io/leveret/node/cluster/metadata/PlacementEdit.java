@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Mutable builder for a queue's next placement. Implements the effects of commands, including leader election. See
  * docs/internals/replication.md, "Metadata commands" and "The next leader". Liveness and policy are read from the
- * enclosing edit, so commands must update nodes before queues. Each instance increments the placement's version once.
- * Not thread-safe.
+ * {@link ClusterEdit}, so commands must update nodes before queues. Each instance increments the placement's version
+ * once. Not thread-safe.
  */
 final class PlacementEdit {
     enum Cause {
@@ -51,7 +51,7 @@ final class PlacementEdit {
         return original.queue();
     }
 
-    /** Writes the result to the image, unless the queue is lost. The caller must delete a lost queue. */
+    /** Writes the new placement to the metadata, unless {@link #isLost}. The caller must then delete the queue. */
     void finish() {
         if (!isLost) {
             cluster.put(result());
@@ -71,7 +71,7 @@ final class PlacementEdit {
                 List.copyOf(replicas));
     }
 
-    /** Whether the queue is non-durable and leaderless, with no live mirror waiting for a replica to return. */
+    /** Whether the queue must be deleted, because it has no replica left, or is non-durable and cannot get a leader. */
     boolean isLost() {
         return isLost;
     }
@@ -95,7 +95,7 @@ final class PlacementEdit {
         startEpoch(to, Promotion.Kind.MOVED);
     }
 
-    /** Starts a new epoch above the given one, with the same leader. */
+    /** Starts a new epoch above {@code floorEpoch}, with the same leader. */
     void raiseEpoch(long floorEpoch) {
         epoch = cluster.nextAbove(Math.max(epoch, floorEpoch));
         isOpened = false;
@@ -143,7 +143,7 @@ final class PlacementEdit {
         update(node, replica -> new Replica(node, cluster.nextReplicaGeneration(), 0, false, false, false));
     }
 
-    /** Replaces the node's replica, if any, with an earlier one that the leader then merges. */
+    /** Replaces the node's replica, if any, with an earlier replica whose messages the leader must then merge. */
     void reinstateAsAbandoned(NodeName node, long generation) {
         replicas.removeIf(replica -> replica.node().equals(node));
         replicas.add(new Replica(node, generation, 0, false, false, true));
@@ -155,8 +155,8 @@ final class PlacementEdit {
     }
 
     /**
-     * Handles a replica that has lost records. It keeps the rest, but remains a holder only if there is no other
-     * holder. In that case it is the best replica available, and the others supply what it lacks.
+     * Handles a replica that has lost records to corruption. It keeps its other records, but no longer counts as
+     * complete on disk, unless no other replica does. It is then the best one available, and the others fill its gaps.
      */
     void onReplicaCorrupt(NodeName node) {
         boolean hasOtherHolder = replicas.stream()
@@ -168,7 +168,7 @@ final class PlacementEdit {
         }
     }
 
-    /** Handles a node that has failed or stopped. The cluster edit must already record it as down. */
+    /** Handles a node that has failed or stopped. The {@link ClusterEdit} must already have marked it as down. */
     void onNodeDown(NodeName node, Cause cause) {
         if (node.equals(leader)) {
             isStopped = cause == Cause.STOP;
@@ -178,7 +178,7 @@ final class PlacementEdit {
         }
     }
 
-    /** Handles a node that has started with a new boot, and has therefore lost its in-memory state. */
+    /** Handles a node whose process has restarted, and has therefore lost its in-memory state. */
     void onNodeRestarted(NodeName node) {
         if (node.equals(leader)) {
             isStopped = false;
@@ -190,7 +190,7 @@ final class PlacementEdit {
         }
     }
 
-    /** Handles a node that was recorded as down, and is live again with the same boot. */
+    /** Handles a node that was marked as down, and is live again without having restarted. */
     void onNodeRejoined(NodeName node) {
         if (leader != null) {
             return;
@@ -210,14 +210,14 @@ final class PlacementEdit {
         }
     }
 
-    /** Applies rule 3 of the leader election regardless of the policy. Returns false if no replica is live. */
+    /** Promotes the most up-to-date live replica, regardless of the policy. Returns false if no replica is live. */
     boolean forceUncleanPromotion() {
         return promoteUnclean(null, Promotion.Kind.FORCED);
     }
 
     /**
-     * Applies the first matching rule in docs/internals/replication.md, "The next leader". {@code emptyNode} is the
-     * former leader if it has lost its in-memory state, and null otherwise.
+     * Elects a new leader: see docs/internals/replication.md, "The next leader". {@code emptyNode} is the former leader
+     * if it has lost its in-memory state, and null otherwise.
      */
     private void onLeaderLost(NodeName formerLeader, @Nullable NodeName emptyNode) {
         isOpened = false;
@@ -237,7 +237,7 @@ final class PlacementEdit {
         }
     }
 
-    /** Applies election rules 2 to 4. A node that just restarted or stopped has nothing of a non-durable queue. */
+    /** Elects a leader if no live mirror is in sync. A restarted or stopped node has lost its non-durable queues. */
     private void electLeader(@Nullable NodeName restartedNode) {
         if (isDurable && promoteFirstLive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
             return;
@@ -291,8 +291,8 @@ final class PlacementEdit {
     }
 
     /**
-     * Promotes a replica that may lack messages. The others may hold those, so they become abandoned, and are merged
-     * once they are live.
+     * Promotes a replica that may lack committed messages. The other replicas may still have them, so they are marked
+     * as abandoned, and the new leader merges their messages once their nodes are live.
      */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
         shrinkInSyncSetTo(node);

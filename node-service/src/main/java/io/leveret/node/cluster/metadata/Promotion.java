@@ -4,7 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import org.jspecify.annotations.Nullable;
 
-/** A change of leader, for logs, counters and events. Either node is null if the queue is leaderless at that time. */
+/** A leader change, for logs, metrics and events. {@code from} or {@code to} is null for "no leader". */
 public record Promotion(
         QueueName queue,
         long incarnation,

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The replicas and the leader of a queue: see docs/internals/replication.md, "Placement of a queue". Immutable.
  *
  * @param incarnation identifies the queue; a queue redeclared under the same name gets a new incarnation
- * @param epoch identifies the leadership: cluster generation in the upper 16 bits, then a counter
+ * @param epoch the leader epoch: cluster generation in the upper 16 bits, then a counter
  * @param leader null while no replica is eligible to lead
- * @param version increases whenever this placement changes, or the boot or liveness of one of its nodes
+ * @param version increases whenever this placement changes, or one of its nodes restarts, goes down or comes back
  * @param isOpened whether the leader of this epoch may commit
  * @param lossyEpoch the epoch in which messages may have been lost; 0 for none
  * @param isStopped whether the last leader shut down cleanly; selects the promotion policy while there is no leader

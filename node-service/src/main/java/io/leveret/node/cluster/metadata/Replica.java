@@ -7,10 +7,10 @@ import io.leveret.model.NodeName;
  *
  * @param generation cluster-wide unique id of this replica. A new one is assigned when the replica is added or its disk
  *     is replaced, which invalidates the state of the previous generation.
- * @param leftAt the version at which it last left the in-sync set; 0 if it was never in it
+ * @param leftAt the placement version at which the replica last left the in-sync set; 0 if it was never in it
  * @param isInSync whether it is in the in-sync set, whose replicas hold every committed event
  * @param isHolder whether its disk holds every event that was committed to disk
- * @param isAbandoned whether it may hold messages that a lossy promotion lost
+ * @param isAbandoned whether it may hold messages that the current leader lacked when it was promoted
  */
 public record Replica(
         NodeName node, long generation, long leftAt, boolean isInSync, boolean isHolder, boolean isAbandoned) {

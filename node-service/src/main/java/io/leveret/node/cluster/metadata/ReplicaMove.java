@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
     private static final String PREFIX = "replica-move ";
 
-    /** Whether the task is a replica move rather than a bridge. */
+    /** Whether the name of a cluster-wide task denotes a replica move rather than, for example, a shovel. */
     public static boolean isMoveTask(String task) {
         return task.startsWith(PREFIX);
     }

@@ -23,11 +23,11 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     public enum Verdict {
         /** The metadata assigns the replica to this data directory. */
         KEEP,
-        /** The replica is empty, or the metadata has removed it from this data directory. */
+        /** The replica is empty, or the cluster metadata no longer assigns it to this data directory. */
         DELETE,
-        /** The queue still exists, and merges the messages that it lacks from the replica. */
+        /** The queue still exists, and its leader copies any messages that it lacks from this replica. */
         MERGE,
-        /** The messages are not known to be obsolete, and no queue can merge them. An operator must decide. */
+        /** The messages may still be needed, but cannot be merged into a queue. They are kept for an operator. */
         SET_ASIDE
     }
 
@@ -41,9 +41,9 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
             long generation, long incarnation, @Nullable QueueName queue, long messages) {}
 
     /**
-     * Whether a running process may delete the replicas that the image does not assign to it. It may not once the node
-     * has been removed or another process has replaced it, because the replicas were then unassigned without their
-     * contents being checked.
+     * Whether a running process may delete the replicas that the cluster metadata does not assign to its node. Returns
+     * false once the node has been removed from the cluster or another process has replaced this one, because the
+     * replicas were then unassigned without a check of their contents.
      */
     public boolean mayDeleteUnassigned(long boot) {
         ClusterNode recorded = image.node(self);
@@ -51,7 +51,7 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     }
 
     /**
-     * Computes the verdicts at startup, before the node proposes NodeUp.
+     * Decides what to do with each stored replica at startup, before the node registers as live.
      *
      * @param isReturning whether the directory belongs to this cluster, but the cluster has moved on without it: it was
      *     absent, rolled back, or left behind by a forced boot
@@ -77,7 +77,7 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
                 .sorted(Comparator.comparingLong(StoredReplica::generation).reversed())
                 .toList()) {
             QueuePlacement queue = image.placement(replica.incarnation());
-            // A generation that this metadata never issued, or issued for another queue, comes from a diverged history.
+            // A replica id that this metadata never issued, or issued for another queue, is from a diverged log.
             boolean isFromThisHistory = replica.generation() <= image.lastReplicaGeneration
                     && !assigned.containsKey(replica.generation())
                     && (queue == null || belongsTo(replica, queue));
@@ -110,9 +110,9 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     }
 
     /**
-     * Computes the verdict when the whole data directory is discarded, by a reset or because it belongs to another
-     * cluster. In an operator's reset, the image is the node's own, and no longer lists the node if it has handed over
-     * its mirrored queues.
+     * Decides what to do with a replica when the whole data directory is discarded, by a reset or because it belongs to
+     * another cluster. An operator's reset uses the node's local copy of the cluster metadata, which no longer lists
+     * the node if it has handed over its mirrored queues.
      */
     public Verdict verdictAtReset(StoredReplica replica, boolean isOperatorReset) {
         boolean isHandedOver =

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import org.pcollections.TreePMap;
 
-/** Encodes a whole image for a snapshot: magic, version, fields, CRC-32C. Equal images produce identical bytes. */
+/** Encodes the cluster metadata as a snapshot: magic, version, fields, CRC-32C. The encoding is deterministic. */
 public final class SnapshotCodec {
     /** "LVMI" in ASCII. */
     private static final int MAGIC = 0x4c564d49;
@@ -64,7 +64,7 @@ public final class SnapshotCodec {
         return out.finishWithChecksum();
     }
 
-    /** @throws CodecException if the bytes are not an image of a known version */
+    /** @throws CodecException if the bytes are not a snapshot of a known version */
     public static ClusterImage decode(byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = readVersion(in);
@@ -74,7 +74,7 @@ public final class SnapshotCodec {
         return readImage(in, version);
     }
 
-    /** Whether the bytes are an intact format 1 image. */
+    /** Whether the bytes are an intact snapshot in storage format 1. */
     public static boolean isV1(byte[] bytes) {
         try {
             return readVersion(RecordReader.ofChecksummed(bytes)) == V1_VERSION;
@@ -83,7 +83,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Decodes a format 1 image. Only for conversion, as the log and the journal must be converted too. */
+    /** Decodes a snapshot in storage format 1. Only for upgrades, which must also convert the log and the journal. */
     public static ClusterImage decodeV1(byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = readVersion(in);
@@ -255,7 +255,7 @@ public final class SnapshotCodec {
         return new ClientResults(storeId, boot, floor, byNumber);
     }
 
-    /** Writes an outcome, for a snapshot or for the response to a proposal. */
+    /** Writes a command's outcome, for a snapshot or for the response to a proposal. */
     static void writeOutcome(RecordWriter out, Outcome outcome) {
         out.putByte(outcome.kind().ordinal());
         Refusal refusal = outcome.refusal();

@@ -2,5 +2,5 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 
-/** The process that runs a cluster-wide singleton task, such as a shovel, and the log index of its claim. */
+/** The process that runs a cluster-wide singleton task, such as a shovel, and the log index when it took over. */
 public record TaskOwner(NodeName node, long boot, long since) {}

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * and its bindings, and blocks routing on this node in the meantime. Each upgraded node does so; the commands are
  * idempotent.
  *
- * <p>Thread-safe. Bound: the deleted definitions.
+ * <p>Thread-safe. Holds only the deleted definitions that are still to be restored.
  */
 public final class TransientExchangeRestorer implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(TransientExchangeRestorer.class);
@@ -36,7 +36,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
     private final Set<DefinitionChange> pending = new LinkedHashSet<>();
 
     private @Nullable CompletableFuture<@Nullable Void> restoreFuture;
-    /** Images before this index may lack what was restored. */
+    /** Metadata images with a lower log index may lack the restored exchanges and bindings. */
     private volatile long firstCompleteIndex = Long.MIN_VALUE;
 
     private boolean isStarted;
@@ -54,7 +54,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         }
     }
 
-    /** Whether the image contains everything that had to be restored. */
+    /** Whether the metadata image contains all exchanges and bindings that had to be restored. */
     public boolean isComplete(ClusterImage image) {
         return image.index() >= firstCompleteIndex;
     }
@@ -68,7 +68,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
     public synchronized void onMetadataChanged(ClusterDelta delta, ClusterImage next) {
         DefinitionsDelta changes = delta.definitions();
         if (!pending.isEmpty()) {
-            // Another node restored these first. Declaring them again could undo a client's later deletion.
+            // Skip what another node has already restored. Redeclaring it could undo a client's later deletion.
             changes.exchangesDeclared()
                     .forEach(exchange -> pending.remove(new DefinitionChange.DeclareExchange(exchange)));
             changes.queuesDeclared().stream()
@@ -79,7 +79,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         if (delta.nodes().isEmpty() || changes.exchangesDeleted().isEmpty()) {
             return;
         }
-        // An early listener still sees the previous image in the store.
+        // This listener runs before the change is visible, so the store still returns the previous definitions.
         List<DefinitionChange> restores = restoringChanges(store.image(), changes);
         if (!restores.isEmpty()) {
             pending.addAll(restores);
@@ -91,7 +91,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         }
     }
 
-    /** Returns the changes that restore the exchanges, except anything deleted along with the node's queues. */
+    /** Returns the changes that restore the deleted exchanges and bindings, except those tied to a lost queue. */
     private static List<DefinitionChange> restoringChanges(DefinitionsImage before, DefinitionsDelta changes) {
         DefinitionsImage desired = new DefinitionChange.DeleteLost(
                         changes.queuesDeleted().stream()
@@ -134,15 +134,15 @@ public final class TransientExchangeRestorer implements MetadataListener {
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change) {
-        // Only submit() chooses a queue's nodes. Other changes bypass it, as its limits are for new definitions.
+        // Queues need submit() to choose their nodes. Other changes skip it to avoid the limits on new definitions.
         return change instanceof DefinitionChange.DeclareQueue
                 ? store.submit(change)
                 : store.propose(new ClusterCommand.Define(change));
     }
 
     /**
-     * Removes completed changes. A refused change may have overtaken one that it depends on, so it is dropped only
-     * after an attempt that made no progress.
+     * Removes completed changes from the pending set. A change may have been refused only because it overtook one that
+     * it depends on, so refused changes are dropped only after an attempt in which nothing succeeded.
      */
     private synchronized void removeDone(List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
         boolean hasProgress =

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Interprets format 1 commands and snapshots in the current format. Each node converts its own files, and their
- * snapshots end at different entries, so a converted snapshot must equal the result of applying the converted entries
- * that precede it.
+ * Converts metadata commands and snapshots from storage format 1 to the current format. Each node converts its own
+ * files, and their snapshots end at different entries, so a converted snapshot must equal the result of applying the
+ * converted entries that precede it.
  *
- * <p>Format 1 counted replica generations per queue, and numbered journal streams by incarnation. The incarnation
+ * <p>Format 1 counted replica generations per queue, and numbered journal streams by queue incarnation. The incarnation
  * therefore becomes the generation, and later generations start above all incarnations. A replica that was re-added
  * while its node was down keeps its messages, and is compared with the leader like any lagging replica. Deterministic.
  */
 final class V1MetadataRules {
-    /** Exceeds the number of entries in any format 1 log. */
+    /** Upper bound for the number of entries in a metadata log of storage format 1. */
     private static final long MAX_INDEX = 1L << 40;
 
     private V1MetadataRules() {}
@@ -35,7 +35,7 @@ final class V1MetadataRules {
         return outcome;
     }
 
-    /** Assigns current-format replica generations to the placements that the edit has changed. */
+    /** Converts the replica ids (generations) of all changed placements from storage format 1 to the current one. */
     static void renumber(ClusterEdit edit) {
         for (ClusterDelta.PlacementChange change : edit.delta().placements()) {
             QueuePlacement placement = change.after();
@@ -68,7 +68,7 @@ final class V1MetadataRules {
                 replicas);
     }
 
-    /** A step with a stale generation also has a stale version, so renumbering does not change which steps apply. */
+    /** Converts a join's replica generations. Outdated steps are still rejected, by their placement version. */
     private static Join withNewGenerations(Join join) {
         return new Join(join.steps().stream()
                 .map(step -> new Join.Step(
@@ -76,7 +76,7 @@ final class V1MetadataRules {
                 .toList());
     }
 
-    /** Whether the command binds the event exchange, which did not exist in format 1. */
+    /** Whether the command binds the event exchange, which did not exist in storage format 1. */
     private static boolean bindsEventExchange(ClusterCommand command) {
         if (!(command instanceof Define define && define.change() instanceof DefinitionChange.Bind bind)) {
             return false;

@@ -1,4 +1,4 @@
-/** The cluster metadata: its image, the commands that change it, and their rules. */
+/** The cluster metadata: its immutable image, the commands that change it, and the rules for applying them. */
 @NullMarked
 package io.leveret.node.cluster.metadata;
 

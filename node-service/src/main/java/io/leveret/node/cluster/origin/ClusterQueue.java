@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handle through which this node's clients use one incarnation of a queue. Publishes and subscriptions are retained
- * across leader changes, and are reconnected to each new leader. Thread-safe.
+ * Handle through which this node's clients use a queue, until that queue is deleted. Publishes and subscriptions are
+ * retained across leader changes, and are reconnected to each new leader. Thread-safe.
  */
 final class ClusterQueue implements QueueHandle {
     private static final long STATISTICS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -65,7 +65,7 @@ final class ClusterQueue implements QueueHandle {
         return !publishers.isEmpty() || !subscriptions.isEmpty();
     }
 
-    // ---- metadata and link events, called on the reporting thread
+    // ---- metadata and link events, called on the thread that raises them
 
     void onPlacementChanged(QueuePlacement placement) {
         if (route.update(placement)) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides this node's clients with handles to all queues in the cluster. Tracks metadata and link changes, and routes
- * leaders' responses to local origins. Must be created after {@link LocalReplicas} and before the first link is
+ * leaders' responses to local publishers. Must be created after {@link LocalReplicas} and before the first link is
  * established.
  */
 public final class ClusterQueueDirectory implements QueueDirectory {
@@ -75,7 +75,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         }
     }
 
-    /** Limits the memory used for state per publisher and queue. */
+    /** Limits the total memory for the state that this node keeps for each pair of publisher and queue. */
     public void limitPublisherState(LongSupplier maxBytes) {
         context.originCache.setMaxBytes(maxBytes);
     }
@@ -104,7 +104,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue == null || isLedLocally(queue)) {
             return CompletableFuture.completedFuture(null);
         }
-        // The leader may apply the metadata later than this node, so a get could overtake a publish that waits for it.
+        // Wait until the leader has the queue too. Otherwise a get could overtake a publish that is still waiting.
         return queries.send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
     }
@@ -127,7 +127,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return replica != null && replica.isLeading();
     }
 
-    /** Creates handles before new queues become visible in the image. Deletions are handled afterwards. */
+    /** Creates handles for new queues before the metadata change becomes visible. Deletions are handled after it. */
     private void addNewQueues(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload() || !delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));

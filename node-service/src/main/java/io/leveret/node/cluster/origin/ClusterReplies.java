@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   is it open? (number, key)   ──►   1 or 0
  * </pre>
  *
- * While a link has no credit, replies are queued in order. They are bounded by the publishing connection's window of
- * unconfirmed publishes. When a link closes, its queued replies are dropped.
+ * While an inter-node link has no flow-control credit, replies are queued in order. Their number is limited by the
+ * publishing connection's limit on unconfirmed publishes. When a link closes, its queued replies are dropped.
  */
 public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListener {
     private static final long QUERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -68,7 +68,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
                 (peer, request) -> CompletableFuture.completedFuture(handleIsOpenQuery(request)));
     }
 
-    /** A link and the executor that sends over it. Only that executor accesses the route's pending replies. */
+    /** An inter-node link and an executor that sends over it. Only that executor accesses their pending replies. */
     private record Route(PeerLink link, SerialExecutor executor) {}
 
     private record PendingReply(Publisher publisher, long number, ReplyAddress to, Message message) {}
@@ -105,7 +105,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             send(route, reply);
         } else {
             pending.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
-            // The link may have regained credit, or closed, before the reply was queued.
+            // The link may have become writable, or closed, before the reply was queued.
             drain(route);
         }
     }
@@ -123,7 +123,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         reply.publisher().onPublishResult(reply.number(), true);
     }
 
-    /** Sends as many pending replies as the link has credit for. Called on the route's executor. */
+    /** Sends pending replies while the link is writable, or drops them if it closed. Runs on the route's executor. */
     private void drain(Route route) {
         ArrayDeque<PendingReply> queue = pending.get(route);
         if (queue == null) {

@@ -21,7 +21,7 @@ record LeaderAndEpoch(long version, long epoch, @Nullable NodeName node, boolean
                 placement.leader() == null && placement.replicas().size() <= 1);
     }
 
-    /** Whether the leader is unchanged, so that origins do not have to reconnect. */
+    /** Whether the leader is unchanged, so that publishers and subscriptions need not reconnect. */
     boolean isSameLeader(LeaderAndEpoch other) {
         return epoch == other.epoch && isLost == other.isLost && Objects.equals(node, other.node);
     }

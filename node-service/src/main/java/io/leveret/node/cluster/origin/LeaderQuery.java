@@ -96,7 +96,7 @@ sealed interface LeaderQuery<T> {
         }
     }
 
-    /** Queries whether consumers are waiting for messages. The callback is not sent to a remote leader. */
+    /** Queries whether consumers are waiting for messages. The callback is used only if the leader is local. */
     record Demand(@Nullable Runnable onConsumersGone) implements LeaderQuery<QueueDemand> {
         @Override
         public QueueDemand execute(QueueLeader leader) {

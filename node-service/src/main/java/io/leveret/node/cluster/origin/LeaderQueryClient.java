@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * it is deleted and then gets a new queue, as with RabbitMQ. Otherwise the declaration would succeed, and the next
  * command would not find the queue.
  *
- * <p>Owned by one executor. Bound: one query per client at a time, each with a deadline.
+ * <p>Owned by one executor. At most one query is in flight per client, and each has a deadline.
  */
 final class LeaderQueryClient {
     /** Backoff before the first retry. It doubles with each further retry, up to the maximum. */
@@ -45,7 +45,7 @@ final class LeaderQueryClient {
         this.usageQueries = new UsageQueries(context, executor, requests, localUsage);
     }
 
-    /** Returns the cluster-wide usage queries, which share this client's link service. */
+    /** Returns the component that queries all nodes for a queue's usage. It shares this client's peer service. */
     UsageQueries usageQueries() {
         return usageQueries;
     }
@@ -87,7 +87,7 @@ final class LeaderQueryClient {
                     }
                 });
             } else {
-                // A purge may be queued behind publishes, and a retry would report the wrong count.
+                // Use the full timeout for a purge: it may wait behind publishes, and a retry would miscount.
                 boolean isPurge = query instanceof LeaderQuery.Purge;
                 sendRemote(
                         leader.node(),
@@ -111,7 +111,7 @@ final class LeaderQueryClient {
 
         private void onRefused(String reason) {
             if (reason.endsWith(NOT_LEADER) || reason.endsWith(BEING_DELETED)) {
-                // The leader has newer metadata, which could take half a second to arrive without an explicit catch-up.
+                // This node's metadata is probably stale. Refresh it now, rather than wait up to half a second.
                 context.catchUp();
                 scheduleRetry();
             } else {

@@ -12,14 +12,14 @@ interface LeaderSession {
     void open();
 
     /**
-     * Requests the message ids of deliveries. The leader sends the ids of all unsettled deliveries, then number 0 as a
-     * terminator, and from then on each id ahead of its delivery.
+     * Requests the message ids of deliveries. The leader first sends the ids of all unsettled deliveries, ending with
+     * delivery number 0. After that, it sends each message's id just before the delivery.
      */
     void requestMessageIds();
 
     void settle(long from, long to, Settlement settlement);
 
-    /** Returns a delivery that never reached the client to the queue. */
+    /** Requeues a delivery that never reached the client. */
     void returnUndelivered(long number);
 
     void setMaxUnsettled(int maxUnsettled);
@@ -37,7 +37,7 @@ interface LeaderSession {
     /** Closes the session. The leader requeues unsettled deliveries. */
     void close();
 
-    /** Notifies the leader that the consumer is about to leave only because its node has lost the majority. */
+    /** Notifies the leader that the consumer is about to be closed only because its node lost the Raft majority. */
     void reportInterruption();
 
     /** Whether the leader is on another node, and must therefore be paused explicitly when the subscriber is full. */

@@ -18,11 +18,11 @@ interface LeaderSessionListener {
 
     void onDelivery(LeaderSession session, long number, Message message, boolean isRedelivered);
 
-    /** Reports a past or upcoming delivery's message id. Number 0 means that all earlier ids have been reported. */
+    /** Reports the message id of a delivery. Delivery number 0 marks the end of the ids of earlier deliveries. */
     void onMessageId(LeaderSession session, long number, long epoch, long index);
 
     void onCancelled(LeaderSession session, CancelReason reason);
 
-    /** Called after a get has delivered its message, with the number of messages left, or -1 if there was none. */
+    /** Called when a get completes. {@code remaining} is the number of messages left, or -1 if the queue was empty. */
     void onGetCompleted(LeaderSession session, long requestId, long remaining);
 }

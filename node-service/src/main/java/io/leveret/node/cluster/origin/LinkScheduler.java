@@ -9,20 +9,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shares a link's credit fairly among the consumers that are waiting for it. Each round resumes all sparse consumers
- * (those with little to send), plus the least recently served of the rest. Rounds repeat as long as the link stays
- * writable.
+ * Shares an inter-node link's flow-control credit fairly among the consumers that are waiting for it. Each round
+ * resumes all sparse consumers (those with little to send), plus the least recently served of the rest. Rounds repeat
+ * as long as the link stays writable.
  *
  * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round
  * allows one message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
  *
- * <p>Thread-safe. Bound: one entry per consumer.
+ * <p>Thread-safe. Holds at most one entry per consumer.
  */
 final class LinkScheduler {
     interface Waiter {
         SerialExecutor executor();
 
-        /** Called on the waiter's executor. It must send before the batch ends, or compete with later waiters. */
+        /** Called on the waiter's executor when it may send. Its turn lasts until the end of the event loop's batch. */
         void onTurn();
     }
 
@@ -40,7 +40,7 @@ final class LinkScheduler {
         this.isWritable = isWritable;
     }
 
-    /** Returns a ticket that sorts after all earlier ones. A consumer keeps its ticket until it has sent something. */
+    /** Returns a ticket for the last place in line. A consumer keeps its ticket until it has sent something. */
     long newTicket() {
         return lastTicket.incrementAndGet();
     }
@@ -61,7 +61,7 @@ final class LinkScheduler {
         hasOverdraft = false;
     }
 
-    /** Starts the next round, unless one is in progress or the link has no credit. */
+    /** Resumes the next group of waiting consumers, unless the previous group is still sending or the link is full. */
     void resumeNext() {
         for (Waiter next : pollNext()) {
             next.executor().execute(() -> {

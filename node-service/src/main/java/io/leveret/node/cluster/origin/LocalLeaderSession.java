@@ -115,7 +115,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     /**
-     * Runs after the tasks already queued for the leader, even on the same loop. Another connection may have just
+     * Queues the get behind the leader's pending tasks, even on the same event loop. Another connection may have just
      * closed, and its messages must be requeued first.
      */
     @Override

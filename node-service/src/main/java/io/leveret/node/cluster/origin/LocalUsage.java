@@ -22,14 +22,14 @@ final class LocalUsage {
         consumerCount++;
     }
 
-    /** @param isInterrupted whether this node disconnected the consumer because it lost the majority */
+    /** @param isInterrupted whether this node disconnected the consumer because it lost the Raft majority */
     synchronized void removeConsumer(boolean isInterrupted) {
         wasInterrupted = isInterrupted;
         consumerCount--;
         touch();
     }
 
-    /** Runs a get or a declaration, which counts as a use until it completes. */
+    /** Runs a get or a declare request, and counts the queue as in use until the request completes. */
     <T> CompletionStage<T> track(Supplier<CompletionStage<T>> request) {
         adjustPendingRequests(1);
         CompletionStage<T> result = request.get();
@@ -48,8 +48,8 @@ final class LocalUsage {
     }
 
     /**
-     * See {@link UsageSource#idleNanos}. {@code includeInterrupted} counts consumers that a pause disconnected, because
-     * they may still return.
+     * Returns how long the queue has been unused: see {@link UsageSource#idleNanos}. With {@code includeInterrupted},
+     * consumers that were disconnected by a loss of the Raft majority count as present, because they may return.
      */
     synchronized long idleNanos(boolean includeInterrupted) {
         if (consumerCount > 0 || (wasInterrupted && includeInterrupted)) {

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the state kept per publisher and queue by evicting the oldest origins. The next publish after an eviction
- * opens a new origin. Thread-safe. The lock is taken when an origin opens, grows or closes, not per message.
+ * Limits the memory of origins (the state kept per publisher and queue) by evicting the oldest. The next publish after
+ * an eviction opens a new origin. Thread-safe. Locks when an origin opens, grows or closes, not per message.
  */
 final class OriginCache {
     /**
-     * A full cache admits only one in this many new origins. Publishers to a fanout cycle through their origins, so
-     * admitting all of them would evict each one just before its next use.
+     * A full cache admits only one in this many new entries. A publisher to a fanout exchange uses one entry per queue
+     * in turn, so admitting all of them would evict each entry just before its next use.
      */
     static final int ADMISSION_INTERVAL = 16;
 
@@ -23,10 +23,10 @@ final class OriginCache {
     private long misses;
 
     abstract static class Entry {
-        /** Guarded by the cache. */
+        /** Bytes that this entry counts against the limit. Guarded by the cache's lock. */
         private int chargedBytes;
 
-        /** May be called from any thread, with the cache locked, so it must do no more than submit a task. */
+        /** Called on eviction, on an arbitrary thread and with the cache locked. Must only submit a task. */
         abstract void onEvicted();
     }
 
@@ -34,7 +34,7 @@ final class OriginCache {
         maxBytes = bytes;
     }
 
-    /** Adds or resizes an entry. Returns false if it is rejected, and must then behave as if evicted. */
+    /** Adds or resizes an entry. Returns false if the cache rejects it, which the caller must treat as an eviction. */
     synchronized boolean put(Entry entry, int bytes) {
         boolean isNew = !remove(entry);
         long limit = maxBytes.getAsLong();

@@ -9,7 +9,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** State and services shared by the origins of all queues on this node. Thread-safe. */
+/** State and services shared by the publishers and subscriptions on this node, for all queues. Thread-safe. */
 final class OriginContext {
     final MetadataStore store;
     final LocalReplicas replicas;
@@ -37,7 +37,7 @@ final class OriginContext {
         this.nodeNumbers = NodeNumbers.of(store.cluster());
     }
 
-    /** Triggers an asynchronous catch-up with the committed metadata. Has no effect without a majority. */
+    /** Starts to bring the local metadata up to date, asynchronously. Has no effect without a Raft majority. */
     void catchUp() {
         store.clusterUpToDate();
     }
@@ -65,7 +65,7 @@ final class OriginContext {
         return nodeNumbers.name(number);
     }
 
-    /** Allocates a channel number for a new origin, unique within this boot. */
+    /** Allocates the number that identifies a publisher's channel to one queue. Unique within this process. */
     long nextChannelNumber() {
         return channelCounter.incrementAndGet();
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *                                                └─ queue deleted, refused, closed, x-cancel-on-ha-failover ──► ENDED
  * </pre>
  *
- * Owned by the subscriber's executor. Bound: one pending get per channel.
+ * Owned by the subscriber's executor. At most one get is pending per channel.
  */
 final class OriginSubscription implements Subscription, LeaderSessionListener {
     /** Connects subscriptions to leaders. Called on the subscriber's executor. */
@@ -85,7 +85,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private long lastNumberWithId;
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
-    /** @param sequence position among this node's subscriptions to the queue, starting at 1 */
+    /** @param sequence creation order among this node's subscriptions to the queue, starting at 1 */
     OriginSubscription(
             QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequence) {
         this.owner = owner;
@@ -145,7 +145,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     void onDisconnected(LeaderSession closedSession) {
         if (closedSession == session) {
             dropSession(false);
-            // The next link may have come up before this close was reported, so no other event would reconnect.
+            // A new link may already be up, in which case no later event would trigger the reconnect.
             owner.retry(this);
         }
     }
@@ -188,7 +188,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** Cancels the consumer because the only node of its unmirrored queue is down, so it would receive nothing. */
+    /** Cancels the consumer because the node that hosts its unmirrored queue is down. */
     void onQueueLost() {
         if (state != State.ENDED && openFuture.isDone()) {
             boolean shouldNotify = !isCancelled && !options.isPassive();
@@ -233,7 +233,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return isConsumer;
     }
 
-    /** Whether this subscription was open with an earlier leader, but not yet in this epoch. Thread-safe. */
+    /** Whether the subscription had a session with an earlier leader, but none yet in this epoch. Thread-safe. */
     boolean isResubscribing(long epoch) {
         long lastEpoch = openedEpoch;
         return lastEpoch != 0 && lastEpoch != epoch;

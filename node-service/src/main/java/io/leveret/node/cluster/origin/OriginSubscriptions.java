@@ -32,7 +32,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     private final OriginContext context;
     private final RemoteQueueService remoteService;
     private final LocalUsage usage;
-    /** Reconnected to each new leader in creation order, because the first may be the single active consumer. */
+    /** Ordered by creation, which is the order for reconnecting: the oldest may be the single active consumer. */
     private final Set<OriginSubscription> subscriptions =
             new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::sequence));
 

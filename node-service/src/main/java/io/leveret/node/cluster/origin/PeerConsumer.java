@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * pause while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
  */
 final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
-    /** A consumer that needs no more than this many bytes per turn is sparse, and is scheduled first. */
+    /** A consumer with at most this many bytes to send per turn is "sparse", and gets priority on the link. */
     private static final long MAX_SPARSE_BYTES = 64 << 10;
 
     private final LocalReplica replica;
@@ -37,11 +37,11 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private boolean isPaused;
     private boolean isWaiting;
     private boolean isWaitingAsSparse;
-    /** Whether this consumer has sent nothing since its turn started, and so may use the scheduler's overdraft. */
+    /** Whether the consumer may send one message even if the link is full, as it has sent nothing in this turn. */
     private boolean mayOverdraw;
 
     private long ticket;
-    /** Bytes sent with the current ticket. */
+    /** Bytes sent since the consumer last took a ticket from the {@link LinkScheduler}. */
     private long sentBytes;
 
     PeerConsumer(
@@ -80,8 +80,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     /**
-     * Decodes a frame from the origin, on the link's executor. The returned task must run on the queue's executor, and
-     * does nothing if the consumer has been closed by then.
+     * Decodes a frame from the consumer's node, on the link's executor. The returned task must run on the queue's
+     * executor, and does nothing if the consumer has been closed by then.
      */
     Runnable decodeFrame(byte type, ByteBuffer in) {
         switch (type) {
@@ -161,7 +161,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         scheduler.enqueue(this, isSparse, ticket);
     }
 
-    /** Whether few bytes are ready, or this turn's bytes plus an average message stay within the sparse limit. */
+    /** Whether the consumer has little to send: the backlog is small, or an average message still fits in this turn. */
     private boolean isSparse() {
         Leadership leadership = replica.leadership(epoch);
         long readyBytes = leadership == null ? 0 : leadership.queue().readyBytes();
@@ -215,9 +215,9 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     /**
-     * Also registers with the scheduler if the link is full. {@link Subscriber} requires a resume after each false
-     * result, and this call is the only signal that the queue has a message for this consumer. Called only on the
-     * queue's executor.
+     * Whether the link can take a delivery. If not, registers with the scheduler for a later resume, as
+     * {@link Subscriber} requires. This call is the only signal that the queue has a message for this consumer. Called
+     * only on the queue's executor.
      */
     @Override
     public boolean isWritable() {

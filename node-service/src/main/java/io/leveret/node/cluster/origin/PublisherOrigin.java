@@ -26,31 +26,31 @@ import org.jspecify.annotations.Nullable;
  * Sends one channel's publishes to one queue. Wraps an {@link OriginCore} with a clock and a connection to the leader,
  * which may be on the same executor, another executor or another node. Owned by the channel's executor.
  *
- * <p>An origin evicted from the {@link OriginCache} closes once it is idle, which also frees its state on all replicas.
- * The leader sees this as a channel close. Dead-letter origins bypass the cache, because they must stay open to report
- * settled dead letters.
+ * <p>An instance that is evicted from the {@link OriginCache} closes once it is idle, which also frees its state on all
+ * replicas. The leader sees this as a channel close. Instances that publish dead letters bypass the cache, because they
+ * must stay open to report settled dead letters.
  */
 final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
-    /** Heap usage of an idle origin on this node and at its leader, measured with a class histogram. */
+    /** Heap usage of an idle instance, including its state at the leader. Measured with a class histogram. */
     private static final int BASE_BYTES = 760;
-    /** Heap usage of one slot in the ring buffers of the origin and the dedupe table, which never shrink. */
+    /** Heap usage per pending publish in the retry and deduplication ring buffers, which never shrink. */
     private static final int SLOT_BYTES = 52;
     /** How often the publish deadline is checked. */
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Initial backoff after a refusal, so that the metadata with the new leader can reach both nodes. */
+    /** Initial backoff after a "not leader" response, so that the new leader's metadata can reach both nodes. */
     private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** A moving or paused leader refuses for a while, and each retry resends all unconfirmed publishes. */
+    /** Caps the backoff. A leader may refuse for a while, and each retry resends all unconfirmed publishes. */
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(320);
 
-    /** Manages the origins of one queue. Called on the origin's executor. */
+    /** Manages all {@link PublisherOrigin}s of one queue. Called on the publisher's executor. */
     interface Owner {
-        /** Called when the leader has not responded to this origin for a whole tick. */
+        /** Called when publishes are pending, and the leader has not responded for a whole timer interval. */
         void onStalled();
 
-        /** Called when the origin closes. Further publishes need a new origin. */
+        /** Called when the given instance closes. Its publisher needs a new one for further publishes. */
         void onClosed(PublisherOrigin origin);
 
-        /** Called once, when the origin has no work left. */
+        /** Called once, when the given instance has nothing left to send and no response to wait for. */
         void onFinished(PublisherOrigin origin);
     }
 
@@ -98,7 +98,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         return channel;
     }
 
-    /** Whether no publish is pending, and the leader has either been notified of the close or does not need to be. */
+    /** Whether this instance is closed and done: no publish is pending, and nothing is left to send to the leader. */
     boolean isFinished() {
         return isFinished;
     }
@@ -196,7 +196,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         if (message instanceof OriginMessage.PublishResult) {
             hasResponseSinceTick = true;
             if (isEvicted && !isClosed && core.pendingCount() == 0) {
-                // Deferred, because a local leader may be responding from within a call into the core.
+                // Deferred to avoid re-entering OriginCore, because a local leader may respond synchronously.
                 executor.execute(this::closeIfEvicted);
             }
             backoffNanos = INITIAL_BACKOFF_NANOS;
@@ -230,7 +230,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         }
     }
 
-    /** Also drops the reference to the local replica, because a channel may retain this object until it closes. */
+    /** Called when the queue is deleted. Drops the replica reference, because a channel may retain this object. */
     void onQueueDeleted() {
         replica = null;
         outbox = null;

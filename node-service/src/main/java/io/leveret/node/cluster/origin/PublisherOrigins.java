@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Manages the origins of all local channels that publish to one queue, and connects them to its leader. Thread-safe.
- * Each origin is owned by its publisher's executor.
+ * Manages the {@link PublisherOrigin}s of all local channels that publish to one queue, and connects them to its
+ * leader. Thread-safe. Each of them is owned by its publisher's executor.
  */
 final class PublisherOrigins implements PublisherOrigin.Owner {
     /** Poll interval while the local replica is still opening after a metadata change. */
@@ -24,10 +24,10 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     private final QueueRoute route;
     private final OriginContext context;
     private final ConcurrentHashMap<Publisher, PublisherOrigin> byPublisher = new ConcurrentHashMap<>();
-    /** Includes the origins of closed channels that still have pending publishes. */
+    /** Keyed by channel number. Includes closed channels that still have pending publishes. */
     private final ConcurrentHashMap<Long, PublisherOrigin> byChannel = new ConcurrentHashMap<>();
 
-    /** Set after a tick without a response. Cleared by the next response, leader change or link change. */
+    /** Set after a second without a response from the leader. Cleared by a response or a leader or link change. */
     private volatile boolean isLeaderUnresponsive;
 
     PublisherOrigins(QueueRoute route, OriginContext context) {
@@ -150,7 +150,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    /** Routes a leader's response to the origin of a local channel. */
+    /** Routes a leader's response to the local channel that it is addressed to. */
     void onLeaderMessage(SerialExecutor caller, OriginMessage.ToOrigin message) {
         if (isLeaderUnresponsive && message instanceof OriginMessage.PublishResult) {
             isLeaderUnresponsive = false;

@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 
-/** A queue incarnation's leader in the applied metadata. Written by the apply thread, and read from any thread. */
+/** A queue's current leader according to the local metadata. Written by the metadata thread, read by any thread. */
 final class QueueRoute {
     private final QueueName name;
     private final long incarnation;
@@ -49,7 +49,7 @@ final class QueueRoute {
         return isDeleted;
     }
 
-    /** Applies a placement unless it is outdated. Returns whether origins must reconnect. */
+    /** Updates the leader, unless the placement is outdated. Returns whether clients of the queue must reconnect. */
     boolean update(QueuePlacement placement) {
         LeaderAndEpoch previous = leader;
         LeaderAndEpoch current = LeaderAndEpoch.of(placement);

@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Encodes the frames between origins and remote leaders as {@code type u8, session i64, rest}. For consumers, the
- * session field is the id that the subscriber's node assigned to the {@link LeaderSession}. For publishes and their
- * responses, it is the queue's incarnation.
+ * Encodes the frames between a client's node and a remote queue leader as {@code type u8, session i64, rest}. For
+ * consumers, the session field is the id that the subscriber's node assigned to the {@link LeaderSession}. For
+ * publishes and their responses, it is the queue's incarnation.
  */
 final class RemoteFrame {
     static final byte SUBSCRIBE = 1;
@@ -39,9 +39,9 @@ final class RemoteFrame {
     static final byte DELIVER = 36;
     static final byte CANCELLED = 37;
     static final byte GET_RESULT = 38;
-    /** Carries an {@link io.leveret.node.cluster.replication.core.OriginMessage} to an origin. */
+    /** Carries an {@link io.leveret.node.cluster.replication.core.OriginMessage} to a publisher's node. */
     static final byte TO_ORIGIN = 39;
-    /** Carries a delivery's message id. Number 0 means that the ids of all earlier deliveries have been sent. */
+    /** Carries a delivery's message id. Delivery number 0 marks the end of the ids of earlier deliveries. */
     static final byte MESSAGE_ID = 40;
 
     static final int HEAD_BYTES = 9;
@@ -100,7 +100,7 @@ final class RemoteFrame {
                 .flip();
     }
 
-    /** Encodes what the leader needs. Of the arguments, that is only x-priority: the origin handles failover. */
+    /** Encodes a subscribe request. Only the x-priority argument is sent, as the consumer's node handles failover. */
     static ByteBuffer subscribe(
             long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
@@ -180,7 +180,7 @@ final class RemoteFrame {
         return out.putInt(message.header().length);
     }
 
-    /** A decoded message with its flag, which means redelivered or resent. */
+    /** A decoded message. {@code isFlagged} is set if the message is redelivered or resent. */
     record DecodedMessage(Message message, boolean isFlagged) {}
 
     /** Reads the message that makes up the rest of a frame. */

@@ -9,12 +9,12 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Dispatches messages from remote origins to local leaders, and bounds those that are waiting for admission. Normally
- * the origins' windows provide that bound, and link credit is returned immediately so that other queues can proceed. A
- * resend or an older release, however, sends a separate copy of the body for each queue, so credit is withheld beyond
- * {@link #MAX_WAITING_BYTES}.
+ * Dispatches publishes from other nodes to local queue leaders, and limits the memory of those that a queue cannot
+ * accept yet. Normally the publishers' limits on unconfirmed messages suffice, and the link's flow-control credit is
+ * returned immediately so that other queues can proceed. A resend or an older release, however, sends a separate copy
+ * of the body for each queue, so credit is withheld while too many bytes are waiting.
  *
- * <p>Thread-safe. Bound: {@link #MAX_WAITING_BYTES}, plus the client window of each link.
+ * <p>Thread-safe. Holds at most {@link #MAX_WAITING_BYTES}, plus one flow-control window per link.
  */
 final class RemotePublishDispatcher {
     static final long MAX_WAITING_BYTES = HeapBudget.REMOTE_PUBLISHES.bytes();
@@ -28,7 +28,7 @@ final class RemotePublishDispatcher {
     void dispatch(PeerLink link, int creditBytes, LocalReplica replica, OriginMessage.ToLeader message) {
         SerialExecutor executor = replica.executor();
         Runnable task = () -> {
-            // The executor catches the queue's exceptions, so the credit is always returned.
+            // The executor catches exceptions from the queue, so the flow-control credit is always returned.
             executor.run(() -> replica.onOriginMessage(message));
             releaseCredit(link, creditBytes, replica);
         };

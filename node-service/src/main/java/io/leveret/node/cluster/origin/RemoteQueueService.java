@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects publishers and consumers to leaders on other nodes. Hands each frame from the link's executor to the
- * receiver's executor, in order, and returns the link credit once the frame has been handled. Consumer sessions end
- * when their link closes.
+ * receiver's executor, in order, and returns the link's flow-control credit once the frame has been handled. Consumer
+ * sessions end when their link closes.
  */
 final class RemoteQueueService implements PeerService, PeerListener {
     private static final byte FIRST_LEADER_FRAME_TYPE = 32;
@@ -37,7 +37,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     /** Remote consumers of locally led queues. */
     private final ConcurrentHashMap<ConsumerKey, PeerConsumer> consumers = new ConcurrentHashMap<>();
-    /** Keyed by link number. */
+    /** The scheduler for the consumers on each inter-node link, keyed by link number. */
     private final ConcurrentHashMap<Long, LinkScheduler> schedulers = new ConcurrentHashMap<>();
 
     /** @param localOrigins receives remote leaders' responses to local channels */
@@ -181,9 +181,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     /**
-     * Dispatches a delivery. Its credit is returned only once this node's send backlog has capacity, which bounds the
-     * data that arrives before a leader is paused. A client that fills the backlog has it spooled to disk, or is
-     * disconnected within seconds.
+     * Passes a delivery to its consumer. The frame's flow-control credit is withheld while this node's backlog of
+     * unsent deliveries is full, which limits what arrives before the leader is paused. The wait is short: a slow
+     * client's backlog is spooled to disk, or the client is disconnected within seconds.
      */
     private void deliver(PeerLink link, int credit, SerialExecutor target, Runnable task) {
         runOn(link, target, () -> {
@@ -206,7 +206,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    /** Runs the task on the executor, which is null if there is no receiver, then returns the frame's credit. */
+    /** Runs the task on the target executor, if there is one, and then returns the frame's flow-control credit. */
     private static void runAndRelease(PeerLink link, int credit, @Nullable SerialExecutor target, Runnable task) {
         if (target == null) {
             link.release(TrafficClass.CLIENT, credit);

@@ -15,7 +15,7 @@ final class StallDetector {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private long lastTickNanos;
-    /** Recovery is measured in ticks instead of time, because the process may stall again. */
+    /** Timer ticks until the process counts as recovered. Not a deadline, because the process may stall again. */
     private int ticksUntilRecovered;
 
     StallDetector(SerialExecutor executor, NodeClock clock) {

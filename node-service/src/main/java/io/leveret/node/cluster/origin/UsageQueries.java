@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Queries every live data node for its clients' use of a queue, and serves such queries. When a node goes down or
  * restarts, its clients' usage is unknown, so that moment counts as a use of every queue.
  *
- * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of
- * {@link #MAX_ROUND_SIZE} queries in flight, no matter how many queues expire while a node is unresponsive.
+ * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. At most {@link #MAX_ROUND_SIZE}
+ * queries are in flight, no matter how many queues expire while a node is unresponsive.
  */
 final class UsageQueries implements UsageSource, MajorityListener {
     /** The request's type code, which must differ from those of {@link LeaderQuery}. */
@@ -52,7 +52,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
     private final ArrayDeque<Query> pending = new ArrayDeque<>();
     private boolean isRoundInFlight;
     private volatile @Nullable Long lastDepartureNanos;
-    /** When this node last regained its majority; null while it has none. */
+    /** When this node last regained the Raft majority, or null while it has no majority. */
     private volatile @Nullable Long resumedNanos;
 
     /** @param localUsage looks up a queue's usage by incarnation; returns null for an unknown queue */
@@ -83,7 +83,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         resumedNanos = clock.nanoTime();
     }
 
-    /** Runs before the store shows the change, so no round omits a node before its departure is recorded. */
+    /** Records when a peer goes down or restarts. Runs before the change is visible, so no query can miss it. */
     private void beforeChange(ClusterDelta delta, ClusterImage next) {
         if (!delta.isReload() && delta.nodes().isEmpty()) {
             return;
@@ -151,8 +151,8 @@ final class UsageQueries implements UsageSource, MajorityListener {
     }
 
     /**
-     * Fallback for an older release, which cannot be queried. If it responds to two pings some time apart, its
-     * consumers have reached the leader by then.
+     * Waits for the consumers of a node whose release does not support usage queries. If the node responds to two pings
+     * some time apart, its consumers have had time to resubscribe at the leader.
      */
     private CompletionStage<Void> awaitResubscription(NodeName node, long[] idleNanos) {
         CompletableFuture<Boolean> isResponsive = new CompletableFuture<>();
@@ -167,7 +167,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         });
     }
 
-    /** Probes a node with a query for incarnation 0, which every release refuses. */
+    /** Checks that a node responds, by querying a queue that cannot exist. Every release responds with a refusal. */
     private CompletionStage<Boolean> ping(NodeName node) {
         return requests.request(node, new LeaderQuery.Statistics().encodeRequest(0, 0), TIMEOUT_NANOS)
                 .thenApply(PeerResponse.Refused.class::isInstance);
@@ -200,8 +200,8 @@ final class UsageQueries implements UsageSource, MajorityListener {
     }
 
     /**
-     * Returns the local idle time. It is unknown on a paused node, which has closed its client connections, and right
-     * after a stall, when requests may still be unread.
+     * Returns how long this node's clients have not used the queue. The result is unknown without a Raft majority, as
+     * client connections are then closed, and right after a process stall, as requests may still be unread.
      */
     private long localIdleNanos(long incarnation) {
         LocalUsage usage = localUsage.apply(incarnation);

@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Deduplicates large shared bodies among the links of a node. The body of a fanout arrives from each node that leads one
- * of its queues, and also returns to the node where it was published.
+ * Deduplicates large message bodies that arrive over different inter-node links. A message routed to many queues
+ * arrives from each node that leads one of them, and is even replicated back to the publisher's node.
  *
- * <p>Thread-safe. Bound: weak references to the last {@link #SLOTS} bodies.
+ * <p>Thread-safe. Holds only weak references to the last {@link #SLOTS} bodies.
  */
 final class BodyInterner {
     private static final int SLOTS = 16;

@@ -7,16 +7,16 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues a link's frames until the peer grants credit. There is one queue per traffic class, served in the order of
- * {@link TrafficClass}. Owned by the link's executor, except for {@link #charge} and {@link #isFull}. Bound:
- * {@link #exceedsLimit}.
+ * Queues a link's frames until the peer grants flow-control credit. There is one queue per traffic class, served in the
+ * order of {@link TrafficClass}. Owned by the link's executor, except for {@link #charge} and {@link #isFull}. The link
+ * limits the backlog with {@link #exceedsLimit}.
  */
 final class CreditQueues {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
     /** Bit mask of all traffic classes, in the format of {@link #fullMask}. */
     static final int ALL_CLASSES = (1 << TrafficClass.COUNT) - 1;
 
-    /** A leader may receive a maximum-size message from each of three nodes, plus smaller ones. */
+    /** The backlog may hold this many maximum-size messages: one from each of three nodes, plus some slack. */
     private static final int MAX_OVERSIZED_MESSAGES = 4;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
@@ -24,7 +24,7 @@ final class CreditQueues {
 
     private final long[] inFlightBytes = new long[TrafficClass.COUNT];
 
-    /** Payload bytes per class, counted from when they enter an outbox until their credit is returned. */
+    /** Payload bytes per traffic class that were submitted for sending and are not yet credited by the peer. */
     private final AtomicLongArray chargedBytes = new AtomicLongArray(TrafficClass.COUNT);
 
     private final AtomicInteger filledMask = new AtomicInteger();
@@ -44,18 +44,18 @@ final class CreditQueues {
         }
     }
 
-    /** Returns and clears the mask of classes that were full at any time since the last call, even briefly. */
+    /** Returns and clears the bit mask of the traffic classes that were full at any time since the last call. */
     int takeFilledMask() {
         return filledMask.getAndSet(0);
     }
 
-    /** Whether senders that support back-pressure must wait. Backfill also waits while live traffic is full. */
+    /** Whether senders of this traffic class should wait. Mirror backfill also waits while live traffic is full. */
     boolean isFull(TrafficClass trafficClass) {
         return chargedBytes.get(trafficClass.ordinal()) >= trafficClass.windowBytes
                 || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
     }
 
-    /** Returns a bit mask of the classes that are full. */
+    /** Returns a bit mask of the traffic classes whose flow-control window is full. */
     int fullMask() {
         int mask = 0;
         for (TrafficClass trafficClass : CLASSES) {
@@ -77,7 +77,7 @@ final class CreditQueues {
         return segment.payloadBytes() + (body == null || isCounted ? 0L : body.length);
     }
 
-    /** Writes as many segments as credit allows. The writer returns the size of the shared body it sent, or 0. */
+    /** Writes queued segments while there is credit. The writer returns the size of any shared body that it sent. */
     void send(ToIntFunction<Segment> writer) {
         for (TrafficClass trafficClass : CLASSES) {
             int classIndex = trafficClass.ordinal();

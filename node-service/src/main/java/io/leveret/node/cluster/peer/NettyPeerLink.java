@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A link that runs over a succession of authenticated connections:
+ * A reliable link to another node, which runs over a succession of authenticated connections:
  *
  * <pre>
  * start ──► CONNECTED ──connection broken, or silent for too long──► INTERRUPTED ──close──► ENDED
@@ -34,16 +34,16 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * Frames wait for the peer's credit in one queue per traffic class, and the classes are served in the order of
- * {@link TrafficClass}. Owned by the executor of its sockets. Bound: one window plus one segment in flight per class.
- * For the frames that are waiting for credit, see {@link #MAX_WAITING_BYTES}.
+ * {@link TrafficClass}. Owned by the executor of its sockets. At most one flow-control window plus one segment is in
+ * flight per class. For the frames that are waiting for credit, see {@link #MAX_WAITING_BYTES}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
     private static final TrafficClass[] CLASSES = TrafficClass.values();
-    /** Number of ticks per peer timeout. A ping is sent after a tick without outgoing traffic. */
+    /** Number of timer ticks per peer timeout. A ping is sent after each interval without outgoing traffic. */
     private static final int TICKS_PER_TIMEOUT = 4;
 
-    /** The link reconnects after this many ticks without data from the peer. TCP's own timeout would take too long. */
+    /** The link reconnects after this many timer ticks without incoming data. TCP's own timeout is too long. */
     private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT / 2;
 
     /** An ack is sent after this many bytes or frames. The peer retains frames until they are acknowledged. */
@@ -51,21 +51,21 @@ final class NettyPeerLink implements PeerLink {
 
     private static final int MAX_UNACKED_FRAMES = 512;
 
-    /** Reads between pings while a large frame is arriving, because the peer's probes are stuck behind it. */
+    /** While a large frame is arriving, a ping is sent after this many reads, as the peer's probes are delayed. */
     private static final int READS_PER_PING = 16;
 
     private static final long BODY_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Safety limit, as every large sender has its own window. With more bytes than this waiting for credit, the link is
-     * closed if the peer returns no credit for a tick, or if direct memory runs low.
+     * Limit on the bytes waiting for flow-control credit. Beyond it, the link is closed if the peer returns no credit
+     * for a timer tick, or if direct memory runs low. Only a safety net, as all bulk senders throttle themselves.
      */
     static final long MAX_WAITING_BYTES = HeapBudget.STALLED_LINK.bytes();
 
-    /** A link's local number, never reused in this process, and its shared id, assigned by the accepting node. */
+    /** A link's local number, unique in this process, and the id that both ends share, chosen by the acceptor. */
     record Identity(long number, long id) {}
 
-    /** A connection is replaced after half the peer timeout without data. See also {@link #MAX_WAITING_BYTES}. */
+    /** A link's limits: it reconnects after half the peer timeout without data. See {@link #MAX_WAITING_BYTES}. */
     record Limits(long peerTimeoutMillis, long maxWaitingBytes) {}
 
     private final SerialExecutor executor;
@@ -86,11 +86,11 @@ final class NettyPeerLink implements PeerLink {
     private int readsInFrame;
     private final AtomicLongArray releasedBytes = new AtomicLongArray(TrafficClass.COUNT);
     private final AtomicBoolean isCreditScheduled = new AtomicBoolean();
-    /** Bit mask of the traffic classes that are not writable. Written by the owner, and read from any thread. */
+    /** Bit mask of the traffic classes that are not writable. Written on the link's executor, read by any thread. */
     private volatile int blockedMask;
 
     private volatile boolean isOpen = true;
-    /** Null while the link is interrupted. */
+    /** The current connection, or null while the link is waiting to reconnect. */
     private volatile @Nullable Connection connection;
 
     private final RetransmitBuffer sentFrames = new RetransmitBuffer();
@@ -181,7 +181,7 @@ final class NettyPeerLink implements PeerLink {
         newConnection.decoder().switchSink(attached);
     }
 
-    /** Whether the peer's boot and resume position refer to this link. */
+    /** Whether the boot number and resume position from a peer's handshake refer to this link. */
     boolean matches(long boot, ResumePosition peerPosition) {
         return peerBoot == boot && identity.id() == peerPosition.linkId();
     }
@@ -338,7 +338,7 @@ final class NettyPeerLink implements PeerLink {
         return queues.waitingBytes();
     }
 
-    /** Queues segments from an outbox, and writes as many as the credit allows. Called on the link's executor. */
+    /** Queues segments for sending, and writes as many as flow control allows. Called on the link's executor. */
     private void enqueue(List<Segment> segments) {
         for (Segment segment : segments) {
             if (isOpen) {
@@ -350,7 +350,7 @@ final class NettyPeerLink implements PeerLink {
         writeQueued();
     }
 
-    /** Writes as many queued segments as the credit allows. Called on the link's executor. */
+    /** Writes as many queued segments as flow control allows. Called on the link's executor. */
     private void writeQueued() {
         if (!isOpen) {
             return;
@@ -457,7 +457,7 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    /** Counts a received frame of the reliable stream, and periodically acknowledges to the peer. */
+    /** Counts a received frame that needs an acknowledgement, and sends one when enough have accumulated. */
     private void recordReceived(int bytes) {
         receivedBytes += bytes;
         unackedBytes += bytes;
@@ -513,7 +513,7 @@ final class NettyPeerLink implements PeerLink {
         for (int i = 0; i < TrafficClass.COUNT; i++) {
             long bytes = releasedBytes.getAndSet(i, 0);
             if (bytes > 0 && isOpen) {
-                // Sent on the reliable stream, because credit that is lost with a connection would never be recovered.
+                // Retained for retransmission, because credit lost with a connection would never be recovered.
                 write(sentFrames.retain(controlFrame(
                         PeerFrame.CREDIT,
                         ByteBuffer.allocate(9).put((byte) i).putLong(bytes).flip())));
@@ -532,12 +532,12 @@ final class NettyPeerLink implements PeerLink {
         tickTimer = executor.schedule(this::onTick, nanos);
     }
 
-    /** Counts silent ticks instead of reading a clock, so that a pause of this process counts as only one tick. */
+    /** Runs the liveness checks. Counts timer ticks, not time, so that a pause of this process adds only one tick. */
     private void onTick() {
         if (!isOpen || (!hasProgressSinceTick && closeIfBacklogged())) {
             return;
         }
-        // A backlog that started during this tick gets one more full tick to make progress.
+        // If a backlog builds up after this check, it gets one full timer interval to make progress.
         hasProgressSinceTick = queues.waitingBytes() == 0;
         silentTicks = readCount() == readCountAtLastTick ? silentTicks + 1 : 0;
         readCountAtLastTick = readCount();

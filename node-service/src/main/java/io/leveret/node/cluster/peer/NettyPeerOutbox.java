@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Batches one executor's frames into segments per traffic class, and hands them to the link in a single task at the end
- * of the batch, or earlier if many bytes accumulate.
+ * of the event loop's batch, or earlier if many bytes accumulate.
  */
 final class NettyPeerOutbox implements PeerOutbox {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
     private static final int MIN_SEGMENT_BYTES = 2 << 10;
-    /** Large enough to save system calls, small enough to keep credit accounting accurate. */
+    /** Maximum size of a buffer of frames: large enough to save system calls, small enough for flow control. */
     private static final int MAX_SEGMENT_BYTES = 64 << 10;
-    /** Beyond this many buffered bytes, the segments are handed to the link before the batch ends. */
+    /** Beyond this many buffered bytes, frames are passed to the link without waiting for the event loop's batch. */
     private static final int MAX_BUFFERED_BYTES = 256 << 10;
 
     private final PeerLink link;
@@ -75,8 +75,8 @@ final class NettyPeerOutbox implements PeerOutbox {
         boolean isDifferentBody = body != null && openBodies[index] != null && openBodies[index] != body;
         if (segment == null || segment.writableBytes() < size || isDifferentBody) {
             sealSegment(trafficClass);
-            // Allocate progressively larger segments, because growing one would copy it. Not for shared bodies: the
-            // next body ends a segment early, so a large one would stay mostly empty.
+            // Allocate progressively larger segments, because growing one would copy it. Segments with a shared body
+            // stay small, because the next body ends them early.
             int growth = body == null ? 4 * bufferedBytes : 0;
             segment = allocator.buffer(Math.max(size, Math.min(MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES + growth)));
             openSegments[index] = segment;

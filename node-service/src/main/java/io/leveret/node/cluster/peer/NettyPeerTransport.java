@@ -23,7 +23,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         this(config, loops, random, NettyPeerLink.MAX_WAITING_BYTES);
     }
 
-    /** @param maxWaitingBytes the backlog that may wait for one peer's credit before its link is closed */
+    /** @param maxWaitingBytes the limit on bytes queued for a peer, beyond which a stalled link is closed */
     NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness random, long maxWaitingBytes) {
         this.links = new PeerLinks(config, loops, random, services, maxWaitingBytes);
         this.server = new PeerServer(links);
@@ -64,7 +64,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         client.probe(address, callback);
     }
 
-    /** Checks whether the member's host refuses connections to its link port, which proves that no process runs. */
+    /** Checks whether the member's host refuses connections to its inter-node port, which proves the node is down. */
     public CompletionStage<Boolean> checkConnectionRefused(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         client.probePort(member, outcome -> result.complete(outcome == PeerClient.PortStatus.REFUSED));

@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 final class PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    /** Kept short, because a restarting peer is back within seconds and its queues are waiting for the link. */
+    /** Initial reconnect backoff. Short, because a restarting peer is back within seconds and queues wait for it. */
     private static final long MIN_BACKOFF_MILLIS = 50;
 
     private static final long MAX_BACKOFF_MILLIS = 1_000;
-    /** An unresponsive name server blocks a thread for several seconds. */
+    /** Number of DNS threads. There are several because an unresponsive name server blocks one for seconds. */
     private static final int RESOLVER_THREADS = 4;
 
     private static final int MAX_PENDING_LOOKUPS = 100;

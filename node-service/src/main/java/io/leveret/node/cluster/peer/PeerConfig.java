@@ -5,9 +5,9 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a node's links.
+ * Settings for a node's links to other nodes.
  *
- * @param boot this process's boot number
+ * @param boot the node's boot number, which increases with each restart
  * @param listenAddress the address to listen on; port 0 lets the system choose
  * @param secret the cluster's shared secret; never sent
  * @param peerTimeoutMillis net_ticktime; a connection is replaced once the peer has been silent for half of this time

@@ -25,7 +25,7 @@ final class PeerFrame {
     static final int END = 9;
     static final int BODY = 10;
 
-    /** Flag in the class byte: the payload continues with the currently selected {@link SharedBodies shared body}. */
+    /** Flag in the traffic class byte: the payload ends with a body that was sent earlier. See {@link SharedBodies}. */
     static final int HAS_BODY = 0x10;
 
     /** Ping payloads that mark a probe request and its response. Releases before 1.1.0 ignore them. */

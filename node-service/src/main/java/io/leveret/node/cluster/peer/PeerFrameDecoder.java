@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Splits a socket's bytes into frames and validates them. Each read is copied out of the socket buffer once, and
- * payloads are slices of that copy. Bound: one maximum-length frame, plus one read.
+ * payloads are slices of that copy. Buffers at most one maximum-length frame plus one read.
  */
 final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     /** Receives a connection's frames and lifecycle events. */

@@ -43,8 +43,8 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         }
 
         /**
-         * Called with the peer's resume position when both sides have proved that they have the secret. The acceptor
-         * then opens or resumes the link, and calls {@link PeerHandshake#sendWelcome}.
+         * Called when both sides have proved that they have the cluster secret. {@code position} is the peer's. The
+         * accepting node then opens or resumes the link, and calls {@link PeerHandshake#sendWelcome}.
          */
         void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position);
 
@@ -86,7 +86,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
                 config, channel, nonce, callback, ExpectedFrame.HELLO, String.valueOf(channel.remoteAddress()));
     }
 
-    /** @param expectedPeer the acceptor's name; empty for a probe, which accepts any name */
+    /** @param expectedPeer the name of the node to connect to, or empty for a probe, which accepts any name */
     static PeerHandshake forInitiator(
             PeerConfig config, Channel channel, byte[] nonce, Callback callback, String expectedPeer) {
         PeerHandshake handshake =

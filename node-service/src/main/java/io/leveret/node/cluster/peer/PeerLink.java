@@ -34,8 +34,8 @@ public interface PeerLink {
     long readCount();
 
     /**
-     * Sends a liveness probe to the peer's event loop, unless one is outstanding. Requires no credit. Returns a counter
-     * that does not advance while this link's own executor is stalled.
+     * Sends a liveness probe to the peer, bypassing flow control, unless one is outstanding. Returns a counter of
+     * processed calls, which stops advancing while this link's own executor is stalled.
      */
     long probe();
 
@@ -43,23 +43,23 @@ public interface PeerLink {
     @Nullable
     Long roundTripNanos();
 
-    /** Bytes of all classes that were written and not yet acknowledged by the peer. A new frame queues behind them. */
+    /** Returns the bytes written but not yet acknowledged by the peer. A new frame has to wait behind them. */
     long unacknowledgedBytes();
 
-    /** The executor of the link's sockets. Services are called on it. */
+    /** Returns the executor that owns the link's sockets, and on which each {@link PeerService} is called. */
     SerialExecutor executor();
 
     /** Returns the outbox for the caller's event loop. All executors of a loop share one outbox. */
     PeerOutbox outbox(SerialExecutor caller);
 
     /**
-     * Returns false while the link is interrupted, or while the frames in its outboxes fill this class's window.
+     * Returns false while the link is interrupted, or while the traffic class's flow-control window is full.
      * {@link PeerListener#onWritable} is called when that changes. Frames sent in the meantime are buffered in memory,
      * so senders must wait if they can.
      */
     boolean isWritable(TrafficClass trafficClass);
 
-    /** Returns credit to the peer for handled frames. See {@link PeerService#releasesCreditManually}. */
+    /** Returns flow-control credit to the peer for handled frames. See {@link PeerService#releasesCreditManually}. */
     void release(TrafficClass trafficClass, int bytes);
 
     /** Closes the link and notifies the peer. */

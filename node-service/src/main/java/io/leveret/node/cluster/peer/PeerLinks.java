@@ -37,7 +37,7 @@ final class PeerLinks {
     private final AtomicLong linkCounter = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** @param maxWaitingBytes the backlog that may wait for one peer's credit before its link is closed */
+    /** @param maxWaitingBytes the limit on bytes queued for a peer, beyond which a stalled link is closed */
     PeerLinks(PeerConfig config, EventLoops loops, Randomness randomness, PeerServices services, long maxWaitingBytes) {
         this.config = config;
         this.loops = loops;
@@ -79,13 +79,13 @@ final class PeerLinks {
         links.values().forEach(link -> link.close("this node is stopping"));
     }
 
-    /** Returns the loops for a connection to a peer (empty name for a probe). A link stays on its loop. */
+    /** Returns the event loops that a connection to the peer may use. An existing link must stay on its loop. */
     EventLoopGroup groupFor(String peer) {
         NettyPeerLink link = peer.isEmpty() ? null : links.get(new NodeName(peer));
         return link == null ? loops.group() : loops.groupOf(link.executor());
     }
 
-    /** Interrupts the peer's link, if any, and returns its resume position. Called on the new connection's loop. */
+    /** Drops the old connection to the peer, if any, and returns where to resume. Runs on the new connection's loop. */
     ResumePosition prepareResume(NodeName peer, long boot, Channel channel) {
         NettyPeerLink link = links.get(peer);
         return link != null && link.peerBoot() == boot && link.executor() == executorOf(channel)
@@ -103,7 +103,7 @@ final class PeerLinks {
         }
     }
 
-    /** Handles an inbound connection, whose position identifies the link to resume. Called on the connection's loop. */
+    /** Resumes the link that an inbound connection requests, or starts a new one. Called on the connection's loop. */
     void onInboundAuthenticated(AuthenticatedConnection conn, ResumePosition position, PeerHandshake handshake) {
         NettyPeerLink link = links.get(conn.peer());
         if (link != null && link.matches(conn.boot(), position)) {
@@ -163,7 +163,7 @@ final class PeerLinks {
         }
     }
 
-    /** Logs the failure, but only the first one until a link to the peer is up again. */
+    /** Logs a TLS handshake failure. Further failures are not logged until a link to the peer has come up. */
     void onTlsFailure(String peer, Throwable cause) {
         if (loggedTlsFailures.add(peer)) {
             LOG.warn("cannot connect to node {}: TLS handshake failed: {}", peer, Causes.describe(cause));

@@ -24,7 +24,7 @@ public interface PeerListener {
      */
     default void onPeerExited(PeerLink link) {}
 
-    /** Called when the link has credit for this traffic class again. */
+    /** Called when the link becomes writable again for the given traffic class. */
     default void onWritable(PeerLink link, TrafficClass trafficClass) {}
 
     /**

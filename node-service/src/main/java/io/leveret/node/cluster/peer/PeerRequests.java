@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Request-response messaging between nodes over one link service. Meant for infrequent requests, not for the message
- * path. Each request gets one response, or {@link PeerResponse.Unknown} on timeout. Owned by one executor. Bound: the
- * requests sent within one timeout.
+ * Request-response messaging between nodes for one {@link PeerServiceId}. Meant for infrequent requests, not for the
+ * message path. Each request gets one response, or {@link PeerResponse.Unknown} on timeout. Owned by one executor. A
+ * request is retained only until it times out.
  */
 public final class PeerRequests implements PeerService, PeerListener {
     private static final byte REQUEST = 0;
@@ -98,7 +98,7 @@ public final class PeerRequests implements PeerService, PeerListener {
         byte kind = payload.get();
         long requestId = payload.getLong();
         if (kind == REQUEST) {
-            // Earlier frames may be waiting for their handover at the end of this batch, and must go first.
+            // Deferred to preserve order: earlier frames reach their executors only at the end of this batch.
             link.executor().atEndOfBatch(() -> handleRequest(link, requestId, payload));
         } else if (kind == RESPONSE) {
             executor.run(() -> complete(requestId, new PeerResponse.Success(payload)));

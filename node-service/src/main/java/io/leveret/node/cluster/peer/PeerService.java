@@ -15,14 +15,14 @@ public interface PeerService {
     void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
 
     /**
-     * Handles a frame sent with {@link PeerOutbox#sendShared}. {@code credit} is the number of bytes to release for it,
-     * which includes the body unless the link had it cached.
+     * Handles a frame sent with {@link PeerOutbox#sendShared}. {@code credit} is the number of flow-control bytes to
+     * release for the frame. It includes the body unless that was already cached.
      */
     default void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int credit) {
         throw new IllegalArgumentException("unexpected shared body");
     }
 
-    /** Whether the service itself calls {@link PeerLink#release} with each frame's payload size. */
+    /** Whether the service returns flow-control credit itself, by calling {@link PeerLink#release} for each frame. */
     default boolean releasesCreditManually() {
         return false;
     }

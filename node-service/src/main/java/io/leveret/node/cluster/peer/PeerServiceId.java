@@ -27,11 +27,11 @@ public enum PeerServiceId {
     METADATA_APPLIED(11),
     /** Requests that a leader rebuild a failed mirror. */
     BROKEN_MIRRORS(12),
-    /** Exchanges progress marks, and compares metadata histories. */
+    /** Exchanges how far each node's disk has been written, and compares metadata logs, to detect lost data. */
     PROGRESS(13),
-    /** Forwards replication link requests to the node that leads the queue. */
+    /** Forwards a passive cluster's replication requests to the node that leads the queue. */
     COPIES(14),
-    /** Renews and releases routing leases. Requires the routing_lease feature flag. */
+    /** Renews and releases the leases that let a node route publishes. Requires the routing_lease feature flag. */
     ROUTING_LEASE(15);
 
     private final int number;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * sorts first connects, and reconnects with backoff as long as the other is a member.
  */
 public interface PeerTransport {
-    /** Fits a 128 MiB body, the largest that a client may publish, plus its record overhead. */
+    /** Maximum frame payload. Fits a 128 MiB body, the largest that a client may publish, plus its overhead. */
     int MAX_PAYLOAD_BYTES = 132 << 20;
 
     /** Registers a service. Must be called before the first call to {@link #setMembers}. */

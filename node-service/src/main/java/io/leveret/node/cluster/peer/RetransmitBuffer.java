@@ -9,7 +9,8 @@ import java.util.function.Consumer;
  * frames form one stream, in which a position is a byte offset. The peer acknowledges the offset that it has reached,
  * which is always a frame boundary.
  *
- * <p>Owned by the link's executor. Bound: the windows of all classes, plus what the peer receives between two acks.
+ * <p>Owned by the link's executor. Holds at most the flow-control windows of all traffic classes, plus what the peer
+ * receives between two acks.
  */
 final class RetransmitBuffer {
     private record SentChunk(long offset, ByteBuf frames) {

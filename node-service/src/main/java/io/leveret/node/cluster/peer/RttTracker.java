@@ -27,7 +27,7 @@ final class RttTracker {
         return isProbePending;
     }
 
-    /** Returns null until the peer has responded to a probe, which releases before 1.1.0 never do. */
+    /** Returns the round-trip time, or null until the peer responds to a probe. Releases before 1.1.0 never do. */
     @Nullable
     Long rttNanos() {
         return minRttNanos;

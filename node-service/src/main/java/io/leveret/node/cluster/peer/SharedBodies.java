@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerFrame#BODY} frame selects the body for the frames that follow, and carries it unless the receiver has it
  * cached. The sender controls eviction, oldest first.
  *
- * <p>Owned by the link's executor. Bound: {@code maxBytes} plus one body in each direction.
+ * <p>Owned by the link's executor. Holds at most {@code maxBytes} plus one body in each direction.
  */
 final class SharedBodies {
     private static final int HEADER_BYTES = 2 * Long.BYTES;
@@ -41,7 +41,7 @@ final class SharedBodies {
         void write(ByteBuffer... payload);
     }
 
-    /** Selects the body for the next frames. Returns the number of body bytes sent, which consume credit. */
+    /** Makes this the body of the following frames, and sends it unless the peer has it. Returns the bytes sent. */
     int select(byte[] body, FrameWriter writer) {
         wasRecentlyUsed = true;
         if (body == lastSelected) {
@@ -57,7 +57,7 @@ final class SharedBodies {
         sentIds.put(body, nextId++);
         sentBodies.add(body);
         sentBytes += body.length;
-        // A large body must not be evicted by small ones that are sent between its frames.
+        // Allow one body beyond the limit, so that small bodies do not evict a large one that is still in use.
         while (sentBytes - Math.max(sentBodies.element().length, body.length) > maxBytes) {
             byte[] oldest = sentBodies.remove();
             sentIds.remove(oldest);
@@ -67,7 +67,7 @@ final class SharedBodies {
         return body.length;
     }
 
-    /** Empties both caches if no body was selected since the last call. Returns whether bodies are still cached. */
+    /** Clears the cache at both ends if it was unused since the last call. Returns whether bodies remain cached. */
     boolean expire(FrameWriter writer) {
         if (wasRecentlyUsed) {
             wasRecentlyUsed = false;
@@ -108,7 +108,7 @@ final class SharedBodies {
         return selected;
     }
 
-    /** Returns and resets the size of a newly arrived body, so that only its first frame is charged for it. */
+    /** Returns the size of a newly arrived body once, so that only its first frame counts it for flow control. */
     int takeCredit() {
         int bytes = unreleasedBytes;
         unreleasedBytes = 0;

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.peer;
 
 /**
- * The traffic class of a frame. Each class has its own ordering and credit, so that a full class does not block the
- * others. {@link #BACKFILL} frames never overtake {@link #LIVE} frames.
+ * The traffic class of a frame. Each class has its own ordering and flow control, so that a full class does not block
+ * the others. {@link #BACKFILL} frames never overtake {@link #LIVE} frames.
  */
 public enum TrafficClass {
     /** Replication traffic: live events, acks and session messages. */
@@ -14,7 +14,7 @@ public enum TrafficClass {
 
     static final int COUNT = values().length;
 
-    /** Payload bytes that may be sent before the receiver returns credit. The sender may exceed it by one segment. */
+    /** Flow-control window: payload bytes that may be in flight. The sender may exceed it by one {@link Segment}. */
     final int windowBytes;
 
     TrafficClass(int windowBytes) {

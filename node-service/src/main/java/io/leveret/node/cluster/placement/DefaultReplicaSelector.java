@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * the cost is independent of the number of queues. Thread-safe.
  */
 public final class DefaultReplicaSelector implements ReplicaSelector {
-    /** Locator keys in order of precedence: the quorum queue key, then the classic queue key. */
+    /** Keys that set the leader locator, in order of precedence: RabbitMQ's quorum queue key, then its classic one. */
     private static final List<String> LOCATOR_KEYS =
             List.of(PolicyKeys.QUEUE_LEADER_LOCATOR, PolicyKeys.QUEUE_MASTER_LOCATOR);
     /** Locator values that select the node with the fewest leaders. */

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * kept, so no replica is created or removed. Queues without an eligible target are left alone. Deterministic.
  */
 public final class LeaderBalancer {
-    /** A move must gain more than the queue's weight divided by this, because measured weights fluctuate. */
+    /** A move must reduce the imbalance by more than a tenth of the queue's weight, as measured weights fluctuate. */
     private static final int MIN_GAIN_DIVISOR = 10;
 
     private LeaderBalancer() {}
 
     /**
-     * Plans the moves, at most one per queue.
+     * Plans the leader moves that even out the load, at most one per queue.
      *
      * @param queues the queues to spread; only mirrored ones are counted and moved
      * @param policies returns a queue's mirroring policy, or null if it has none
@@ -60,7 +60,7 @@ public final class LeaderBalancer {
         List<Move.Step> moves = new ArrayList<>();
         boolean hasProgress = true;
         while (hasProgress) {
-            // Terminates, because each round either moves a queue, which never moves again, or is the last.
+            // The loop terminates, because each queue moves at most once and a round without a move ends it.
             List<QueuePlacement> moved = new ArrayList<>();
             for (QueuePlacement queue : unmoved) {
                 NodeName from = queue.leader();
@@ -84,7 +84,7 @@ public final class LeaderBalancer {
         return weight + weight / MIN_GAIN_DIVISOR;
     }
 
-    /** Plans the moves that make a node the leader of each of these queues that it is eligible to lead. */
+    /** Plans leader moves to the given node, for all of the queues that it is eligible to lead. */
     static List<Move.Step> planMovesTo(
             NodeName node,
             PlannedLoads loads,

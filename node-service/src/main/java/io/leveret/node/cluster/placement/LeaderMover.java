@@ -14,15 +14,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Moves leaders by requesting a planned move from each. A move takes a moment, because consumers first settle their
- * deliveries and the delivery state is handed to the next leader. A leader that does not finish in time is replaced
- * without a handover.
+ * Moves queue leaders by requesting a graceful handover from each. A move takes a moment, because consumers first
+ * settle their deliveries and the delivery state is handed to the next leader. A leader that does not finish in time is
+ * replaced without a handover.
  */
 final class LeaderMover {
-    /** Exceeds the time that a leader allows its consumers, plus a commit and a metadata command. */
+    /** Timeout for a leader handover. Covers the wait for consumers' acks, a commit and a metadata update. */
     static final long HANDOVER_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** A queue pauses while it moves, and the pause grows with the number of queues in the batch. */
+    /** Maximum number of leaders moved together. Queues pause while they move, and larger batches take longer. */
     private static final int MAX_BATCH_SIZE = 100;
 
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
@@ -40,7 +40,7 @@ final class LeaderMover {
         this.moveRequester = moveRequester;
     }
 
-    /** Completes when every step has taken effect, been refused or become obsolete. May be called from any thread. */
+    /** Moves the leaders. Completes when each move is done, refused or obsolete. May be called from any thread. */
     CompletionStage<Outcome> move(List<Move.Step> steps) {
         if (steps.size() <= MAX_BATCH_SIZE) {
             return moveBatch(steps);

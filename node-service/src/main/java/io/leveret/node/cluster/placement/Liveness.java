@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports which processes appear to be alive. This is only a hint. Thread-safe. */
 public interface Liveness {
-    /** Returns the boot of the node's currently visible process, or null if there is none. */
+    /** Returns the boot number of the node's process if that process appears to be alive, and null otherwise. */
     @Nullable
     Long seenBoot(NodeName node);
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Detects nodes that are recorded as live but are no longer seen. Each recorded boot of a node has this state machine:
+ * Detects nodes that the metadata lists as live but that are unreachable. Each node process has this state machine:
  *
  * <pre>
  * unseen --seen--> seen --no longer seen--> due --reported--> unseen
@@ -26,8 +26,8 @@ import java.util.Map;
  * <p>The grace period runs only while this node is the Raft leader and the other node does not respond to Raft. After a
  * partition, a node can be elected before it sees which others are alive, because they reconnect one by one.
  *
- * <p>A node may be cut off from this node only. It then returns with its own NodeUp after each report, and doubling the
- * grace period keeps such reports rare. Owned by the controller. Bound: one entry per node.
+ * <p>A node may be cut off from this node only. It then registers as live again each time it is reported as down, and
+ * doubling the grace period keeps such reports rare. Owned by the placement controller. Holds one entry per node.
  */
 final class NodeDownDetector {
     private static final int MAX_DOUBLINGS = 5;
@@ -40,7 +40,7 @@ final class NodeDownDetector {
 
     private static final class NodeState {
         final long boot;
-        /** Whether the node is seen, or disappeared while this node saw a majority. */
+        /** Whether the node is reachable, or became unreachable while this node could still reach a majority. */
         boolean isSeen;
 
         boolean isAbsent;
@@ -58,7 +58,7 @@ final class NodeDownDetector {
         this.graceNanos = unseenGrace.toNanos();
     }
 
-    /** Returns the nodes to report as down. Also called on non-leaders, to record which nodes are seen. */
+    /** Returns the nodes to report as down. Also called on Raft followers, to track which nodes are reachable. */
     List<NodeDown> findDownNodes(ClusterImage image, long now) {
         List<NodeDown> downNodes = new ArrayList<>();
         isAnyAbsent = false;
@@ -117,12 +117,12 @@ final class NodeDownDetector {
         return now - state.absentSince >= graceNanos << Math.min(state.reportCount, MAX_DOUBLINGS);
     }
 
-    /** Whether the last check found a node that is recorded as live but not seen. */
+    /** Whether the last check found a node that the metadata lists as live, but that is unreachable. */
     boolean isAnyAbsent() {
         return isAnyAbsent;
     }
 
-    /** Whether a report is still valid: the boot is recorded as live and is not seen. */
+    /** Whether a node-down report is still valid: the metadata lists the process as live, but it is unreachable. */
     boolean isStillAbsent(ClusterImage image, NodeDown report) {
         ClusterNode node = image.node(report.node());
         Long seenBoot = liveness.seenBoot(report.node());
@@ -132,12 +132,12 @@ final class NodeDownDetector {
                 && (seenBoot == null || seenBoot != report.boot());
     }
 
-    /** Whether the process is known to have exited. Mere silence could also be caused by a pause of this node. */
+    /** Whether the reported process has certainly exited. A timeout alone could be due to a pause of this node. */
     boolean isExitConfirmed(NodeDown report) {
         return liveness.hasExited(report.node(), report.boot());
     }
 
-    /** Called when a report has caused the node to be recorded as down. */
+    /** Called when a node-down report from this detector has been applied to the metadata. */
     void onReported(NodeDown report) {
         NodeState state = nodes.get(report.node());
         if (state != null && state.boot == report.boot()) {

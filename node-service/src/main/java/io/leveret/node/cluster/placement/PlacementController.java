@@ -47,25 +47,25 @@ import org.slf4j.LoggerFactory;
  * liveness changes -----------> NodeDownDetector --up-to-date read, still absent--> NodeDown
  * </pre>
  *
- * <p>The only state is the set of queues to check. A queue is checked again if its outcome is stale, unknown, or lost
- * with the Raft leadership. Each queue has at most one step in flight. Owned by its executor. Bounds:
- * {@link #MAX_IN_FLIGHT_STEPS} steps in flight, of which {@link #MAX_IN_FLIGHT_ADDS} additions;
- * {@link #QUEUES_PER_PASS} queues per pass; {@link #MAX_DIRTY_QUEUES} dirty queues, beyond which all queues are
- * checked.
+ * <p>The only state is the set of queues to check. A queue is checked again if its command was refused as stale, has an
+ * unknown outcome, or was lost in a change of Raft leader. Each queue has at most one step in flight. Owned by its
+ * executor. At most {@link #MAX_IN_FLIGHT_STEPS} steps are in flight, of which {@link #MAX_IN_FLIGHT_ADDS} may add
+ * mirrors. Each pass checks up to {@link #QUEUES_PER_PASS} queues. If more than {@link #MAX_DIRTY_QUEUES} are waiting,
+ * all queues are checked instead.
  */
 public final class PlacementController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementController.class);
-    /** Maximum steps in flight, and so per command. Far below the size limit of a log entry. */
+    /** Maximum number of placement changes in flight. Keeps a command far below the size limit of a Raft entry. */
     static final int MAX_IN_FLIGHT_STEPS = 1_000;
-    /** The event loops open, compare and synchronise new mirrors in order, so live traffic waits behind each batch. */
+    /** Maximum number of mirrors added at a time. Live traffic waits while the event loops set up new mirrors. */
     static final int MAX_IN_FLIGHT_ADDS = 100;
-    /** Limits a pass to a few milliseconds, so that the event loop can still serve its sockets. */
+    /** Maximum number of queues checked per task, so that the event loop is busy for only a few milliseconds. */
     static final int QUEUES_PER_PASS = 500;
 
     static final int MAX_DIRTY_QUEUES = 10_000;
 
     private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Check interval while a node is absent. Short, because clients may be waiting for a queue. */
+    /** Liveness check interval while a node is unreachable. Short, because clients may be waiting for a failover. */
     private static final long ABSENCE_CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final long REBALANCER_TICK_NANOS = Duration.ofMillis(200).toNanos();
@@ -81,11 +81,11 @@ public final class PlacementController implements AutoCloseable {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private final Set<QueueName> dirtyQueues = new LinkedHashSet<>();
     private final Map<Long, PlacementStep> inFlightSteps = new HashMap<>();
-    /** Planning errors by queue. Such a queue is left unchanged, and retried at each check. Read from any thread. */
+    /** Planning errors by queue. A failed queue is left unchanged, and retried at each check. Read from any thread. */
     private final Map<QueueName, String> failures = new ConcurrentHashMap<>();
 
     private final Set<NodeName> pendingReports = new HashSet<>();
-    /** Set when an event was skipped, so that a full sweep is needed. Written from any thread. */
+    /** Set when metadata changes may have been missed, so that all queues must be checked. Written from any thread. */
     private volatile boolean needsSweep = true;
 
     /** The vhosts whose policies changed since the last pass, with the definitions before the change. */
@@ -95,7 +95,7 @@ public final class PlacementController implements AutoCloseable {
     private Map<String, List<NodeName>> lastZones = Map.of();
     private Set<String> lastMoveTasks = Set.of();
     private boolean isSweeping;
-    /** The last queue that the current sweep has checked, or null if it has just started. */
+    /** The last queue that the current scan of all queues has checked, or null if the scan has just started. */
     private @Nullable QueueName sweepCursor;
 
     private long lastSweepNanos;
@@ -137,7 +137,7 @@ public final class PlacementController implements AutoCloseable {
         });
     }
 
-    /** Stops proposing. Commands that were already sent may still take effect. */
+    /** Stops proposing placement changes. Commands that were already sent may still take effect. */
     @Override
     public void close() {
         isClosed = true;
@@ -156,7 +156,7 @@ public final class PlacementController implements AutoCloseable {
         return rebalancer.cancel();
     }
 
-    /** Moves these queues' leaders to this node, where it has an in-sync mirror that policy allows. Thread-safe. */
+    /** Moves the queues' leaders to this node, if it has an in-sync mirror and the policy allows it. Thread-safe. */
     public void moveLeadersToLocalNode(List<QueueName> queues) {
         moveLeaders(queues, store.localNode());
     }
@@ -229,7 +229,7 @@ public final class PlacementController implements AutoCloseable {
         schedulePass(settings.batchDelay().toNanos());
     }
 
-    /** Marks the queues whose replica move has started or finished as dirty. */
+    /** Schedules a check of each queue whose replica move has started or finished. */
     private void markMoveChanges(ClusterImage image) {
         Set<String> previous = lastMoveTasks;
         Set<String> current = Set.copyOf(ReplicaMove.tasks(image).keySet());
@@ -245,7 +245,7 @@ public final class PlacementController implements AutoCloseable {
                 });
     }
 
-    /** Marks only the affected queues as dirty. Rematching every queue would make a large policy import quadratic. */
+    /** Marks the queues affected by policy changes. Rematching all queues would make a large import quadratic. */
     private void markPolicyChanges() {
         beforePolicyChange.forEach((vhost, previous) -> PolicyMatcher.affectedQueues(previous, lastDefinitions, vhost)
                 .forEach(queue -> dirtyQueues.add(queue.name())));
@@ -364,7 +364,7 @@ public final class PlacementController implements AutoCloseable {
         return queues;
     }
 
-    /** Collects the proposals of one pass into one command per kind of step. */
+    /** Collects the placement changes for a batch of queues, and proposes one command per kind of change. */
     private final class ProposalBatch {
         private final ClusterImage image;
         private final PlannedLoads loads;
@@ -406,7 +406,7 @@ public final class PlacementController implements AutoCloseable {
             }
         }
 
-        /** Adds a step that is not in the image yet to the planned loads. */
+        /** Counts an in-flight step towards the nodes' loads, unless the metadata already reflects it. */
         private void addToLoads(QueuePlacement placement, PlacementStep step) {
             NodeName leader = placement.leader();
             if (step instanceof PlacementStep.Add add && placement.replica(add.node()) == null) {
@@ -496,9 +496,9 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Proposes NodeDown. For a merely silent node it does a quorum read first, because a node that was frozen sees no
-     * peers when it wakes up. The read verifies that this node is still the Raft leader, and gives liveness information
-     * time to arrive.
+     * Proposes to mark a node as down. Unless its process has certainly exited, does a quorum read first, because after
+     * a freeze of this node all peers appear unreachable. The read verifies that this node is still the Raft leader,
+     * and gives the peers time to reappear.
      */
     private void reportNodeDown(NodeDown command) {
         (detector.isExitConfirmed(command)

@@ -45,8 +45,8 @@ public final class PlacementPlanner {
      * @param nodes live nodes that should hold the queue, preferred leader first
      * @param awaitedNodes nodes that are down but keep their replica
      * @param requiredInSync the number of in-sync replicas above which a surplus replica may be removed
-     * @param leavingNodes live replicas being replaced for zone spread or by a move. They serve until all desired ones
-     *     are in sync.
+     * @param leavingNodes live nodes whose replica is being moved, by a rebalance or to another zone. They keep it
+     *     until all desired replicas are in sync.
      */
     record DesiredPlacement(
             List<NodeName> nodes, Set<NodeName> awaitedNodes, int requiredInSync, List<NodeName> leavingNodes) {
@@ -109,9 +109,9 @@ public final class PlacementPlanner {
     }
 
     /**
-     * Whether the leader must synchronise its mirrors even in manual sync mode. A replica move requires this. So does a
-     * surplus replica after a lossy promotion: no replica is removed while one is abandoned, and a replica stays
-     * abandoned until it has all messages.
+     * Whether the leader must synchronise its mirrors even in manual sync mode. This is needed to complete a replica
+     * move. It is also needed to remove a surplus replica after a failover that may have lost messages, because no
+     * replica is then removed until every mirror has been merged and fully synchronised.
      */
     public static boolean needsSync(PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
@@ -136,7 +136,7 @@ public final class PlacementPlanner {
                 .anyMatch(replica -> !replica.isInSync() && loads.canHoldQueues(replica.node()));
     }
 
-    /** Whether the queue's placement steps will complete this recorded move. */
+    /** Whether the requested replica move is unfinished, and still agrees with the queue's desired placement. */
     static boolean isMoveInProgress(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
         NodeName leader = queue.leader();
@@ -164,7 +164,7 @@ public final class PlacementPlanner {
     }
 
     private static DesiredPlacement desiredUnmirrored(PlannedLoads loads, QueuePlacement queue, NodeName leader) {
-        // A leader on a node that has become a witness should move if another replica can take over.
+        // A witness cannot hold queues. If the leader's node has become one, prefer another in-sync replica.
         NodeName soleNode = loads.canHoldQueues(leader)
                 ? leader
                 : queue.inSync().stream()
@@ -258,7 +258,7 @@ public final class PlacementPlanner {
             }
             boolean isRemovable;
             if (!loads.isDataNode(node)) {
-                // A witness never holds queues again, so its replica may be removed even if fewer than desired remain.
+                // The node is now a witness and cannot hold queues, so accept fewer replicas than desired.
                 int feasibleCount =
                         desired.nodes().size() + desired.awaitedNodes().size();
                 isRemovable = desiredInSync >= Math.min(desired.requiredInSync(), feasibleCount);
@@ -267,7 +267,7 @@ public final class PlacementPlanner {
             } else if (replicas.get(i).isInSync()) {
                 isRemovable = liveInSync > desired.requiredInSync();
             } else {
-                // A formerly in-sync or leaving replica has most messages, and catches up long before its replacement.
+                // Keep a lagging replica that has most of the messages: it catches up long before its replacement.
                 boolean mayReturn =
                         replicas.get(i).leftAt() > 0 || desired.leavingNodes().contains(node);
                 isRemovable = !mayReturn || desiredInSync == desired.nodes().size();

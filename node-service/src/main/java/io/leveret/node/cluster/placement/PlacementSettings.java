@@ -6,8 +6,8 @@ import java.time.Duration;
  * Timing settings of the placement controller.
  *
  * @param batchDelay changes within this delay are handled in one batch
- * @param unseenGrace how long a new Raft leader waits for a process that it has not seen, such as one that did not
- *     return after a full cluster restart. A process that it saw disappear gets no grace period.
+ * @param unseenGrace how long a new Raft leader waits before it marks a node as down that it has never reached, such as
+ *     one that did not return after a full cluster restart. A node that was reachable before gets no grace period.
  * @param sweepInterval interval at which all queues are checked
  */
 public record PlacementSettings(Duration batchDelay, Duration unseenGrace, Duration sweepInterval) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes local leaders synchronise their mirrors when the placement {@linkplain PlacementPlanner#needsSync requires it}.
  * The request is repeated, because a leader drops it if there is nothing to copy yet. Owned by its executor, and runs
- * until that shuts down. Bound: one name per local leader with an abandoned replica.
+ * until that shuts down. Holds only the names of the locally led queues that have a replica to merge.
  */
 public final class PlacementSyncTrigger {
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
@@ -80,7 +80,7 @@ public final class PlacementSyncTrigger {
                 || !PlacementPlanner.hasLiveUnsyncedMirror(loads, queue)) {
             return;
         }
-        // The placement controller reports a queue whose policy cannot be read.
+        // Ignore errors: the placement controller already reports queues whose policy cannot be read.
         FaultIsolation.runCatching(() -> {
             if (PlacementPlanner.needsSync(
                     loads, queue, matchers.mirroring(loads.image().definitions(), queue.queue()))) {

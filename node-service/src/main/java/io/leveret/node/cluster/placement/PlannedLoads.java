@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of leaders and replicas on each node of an image, including the steps planned so far. This lets queues
- * that are planned from the same image spread as if they were placed one after another. Not thread-safe.
+ * The number of leaders and replicas on each node, including the changes planned so far. Queues that are planned from
+ * the same metadata snapshot therefore spread as if they were placed one after another. Not thread-safe.
  */
 public final class PlannedLoads {
     /** Orders nodes by ascending replica count, with draining nodes last. */
@@ -74,7 +74,7 @@ public final class PlannedLoads {
         return byReplicaCount;
     }
 
-    /** Counts the replicas that a queue will gain to reach the target nodes. */
+    /** Adds one replica to the load of each target node that does not hold the queue yet. */
     public void recordTarget(QueuePlacement queue, List<NodeName> target) {
         target.stream().filter(node -> queue.replica(node) == null).forEach(this::recordReplicaAdded);
     }

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
-    /** Leader moves follow replica moves. {@code newLeaders} maps a queue's incarnation to its final, new leader. */
+    /** The moves of a rebalance, replicas first. {@code newLeaders} maps queue incarnations to their final leaders. */
     record Plan(
             List<ReplicaMove> replicaMoves,
             List<Move.Step> leaderMoves,
             Map<Long, NodeName> newLeaders,
             List<String> notes) {}
 
-    /** Returns a summary of a rebalance's moves, sorted by node. Queues with weight 0 are not moved. */
+    /** Returns the moves that a rebalance would make, grouped by node. Queues with weight 0 are not moved. */
     public RebalancePlan preview(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
         Plan plan = plan(image, weights, includeReplicas);
         return new RebalancePlan(

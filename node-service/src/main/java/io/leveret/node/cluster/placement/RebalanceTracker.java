@@ -40,7 +40,7 @@ public final class RebalanceTracker {
         targetLeaders = updated;
     }
 
-    /** Returns the progress. The image is read last, so that a finished rebalance shows all its moves. */
+    /** Returns the progress. Reads the metadata last, so that a finished rebalance shows all its moves as done. */
     public RebalanceProgress progress(Supplier<ClusterImage> imageSupplier) {
         boolean isFinished = completion.isDone();
         Map<Long, NodeName> targets = targetLeaders;

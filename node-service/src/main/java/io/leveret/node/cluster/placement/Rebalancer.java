@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
  * record once the move is complete or impossible. The placement controller performs the steps, so a move is as safe as
  * a policy change, and the normal rules roll it back if this node fails.
  *
- * <p>Owned by its executor. Bounds: one rebalance, which a newer one replaces, and {@link #MAX_CONCURRENT_MOVES}
- * concurrent moves.
+ * <p>Owned by its executor. Runs one rebalance at a time, with at most {@link #MAX_CONCURRENT_MOVES} concurrent moves.
+ * A new rebalance replaces the current one.
  */
 final class Rebalancer {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
-    /** Each move in progress keeps an extra copy of its queue on disk. */
+    /** Limits disk usage, because each move in progress keeps an extra copy of its queue. */
     static final int MAX_CONCURRENT_MOVES = 32;
 
     private final MetadataStore store;
@@ -42,7 +42,7 @@ final class Rebalancer {
     private final LeaderMover mover;
     private final RebalancePlanner planner = new RebalancePlanner();
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
-    /** Tasks with a release proposal in flight. */
+    /** Names of the move tasks whose removal from the metadata has been proposed and is still in flight. */
     private final Set<String> releasing = new HashSet<>();
 
     private @Nullable ReplicaPhase replicaPhase;
@@ -91,7 +91,7 @@ final class Rebalancer {
         return store.propose(new LeaveTask(task, owner.node(), owner.boot()));
     }
 
-    /** Advances the current rebalance and releases finished tasks. Called several times a second. */
+    /** Advances the current rebalance, and removes finished moves from the metadata. Called several times a second. */
     void poll() {
         ClusterImage image = store.cluster();
         if (replicaPhase != null && replicaPhase.advance(image)) {
@@ -124,13 +124,13 @@ final class Rebalancer {
                         new PlannedLoads(image), queue, matchers.mirroring(image.definitions(), queue.queue()), move);
     }
 
-    /** A move whose task has been proposed. */
+    /** A replica move, with the task name and the proposal that record it in the metadata. */
     private record StartedMove(ReplicaMove move, String task, CompletableFuture<?> proposal) {}
 
     /** The replica-moving phase of a rebalance. */
     private final class ReplicaPhase {
         final RebalanceTracker tracker;
-        /** Tasks that this node has released. If any other task disappears early, the rebalance was cancelled. */
+        /** Move tasks that this node has removed. If any other disappears unfinished, the rebalance was cancelled. */
         final Set<String> releasedTasks = new HashSet<>();
 
         private final ToLongFunction<QueueName> weights;
@@ -170,7 +170,7 @@ final class Rebalancer {
             return true;
         }
 
-        /** Claims the move's task. If another rebalance owns it, this one just waits for the same move. */
+        /** Starts a move by recording it as a task. If another rebalance has already done so, this one waits for it. */
         private void claim(ClusterImage image, ReplicaMove move) {
             String task = move.taskName(image);
             if (task != null) {
@@ -187,7 +187,7 @@ final class Rebalancer {
         }
 
         private boolean checkFinished(StartedMove started) {
-            ClusterImage image = store.cluster(); // already reflects the proposal
+            ClusterImage image = store.cluster(); // the proposal has been applied by now
             if (image.tasks().containsKey(started.task())) {
                 return false;
             }

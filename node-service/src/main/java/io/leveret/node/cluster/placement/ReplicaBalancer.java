@@ -18,9 +18,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the moves that spread the replicas of {@code exactly} and quorum queues evenly over the nodes. No move reduces
- * the number of zones that a queue spans. The plan includes pending moves that are waiting for synchronisation.
- * Deterministic. Not thread-safe.
+ * Plans the moves that spread the replicas of quorum queues and {@code ha-mode: exactly} queues evenly over the nodes.
+ * No move reduces the number of zones that a queue spans. The plan includes pending moves that are waiting for
+ * synchronisation. Deterministic. Not thread-safe.
  */
 final class ReplicaBalancer {
     private final PlannedLoads loads;
@@ -32,7 +32,7 @@ final class ReplicaBalancer {
 
     /** A queue's placement before and after the moves planned so far. */
     private static final class PlannedQueue {
-        /** Already includes the queue's pending move, if any. */
+        /** The placement before this plan, as it will be once any move that is already in progress has completed. */
         QueuePlacement before;
 
         QueuePlacement after;
@@ -90,7 +90,7 @@ final class ReplicaBalancer {
         return immovableCount;
     }
 
-    /** Adds the queue's pending move, if any, to the plan. Returns whether its desired replicas are then in sync. */
+    /** Adds a move that is already in progress to the plan. Returns whether the queue is then fully in sync. */
     private boolean planPendingMove(PlannedQueue queue, MirroringPolicy policy) {
         QueuePlacement current = queue.before;
         NodeName leader = current.leader();

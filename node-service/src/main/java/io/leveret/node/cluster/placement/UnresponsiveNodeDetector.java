@@ -27,7 +27,7 @@ public final class UnresponsiveNodeDetector {
         this.timeout = timeout;
     }
 
-    /** Returns how long a node may fail to respond to Raft before it is probed. */
+    /** Returns how long a node may leave Raft requests without a response before its link is probed too. */
     public Duration suspicionTimeout() {
         return timeout.dividedBy(2);
     }
@@ -44,7 +44,7 @@ public final class UnresponsiveNodeDetector {
      */
     public List<NodeName> check(Map<NodeName, Long> readCounts, int unresponsiveVoters, int voterCount) {
         if (voterCount - unresponsiveVoters < Majority.of(voterCount)) {
-            // This node may be the one that receives nothing. If it can send, its proposals would still commit.
+            // This node may be the one that cannot receive. If it can still send, a false failover would commit.
             suspects.clear();
             return List.of();
         }

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Selects the nodes of an {@code exactly} or quorum queue. Each replica goes to the zone with the fewest of the queue's
- * replicas. Ties go to a node that already has a replica, and then to the node with the fewest queues. A node without a
- * zone counts as its own zone, so without zones only the tie-breakers apply. Deterministic.
+ * Selects the nodes for a quorum or {@code ha-mode: exactly} queue. Each replica goes to the zone with the fewest of
+ * the queue's replicas. Ties go to a node that already has a replica, and then to the node with the fewest queues. A
+ * node without a zone counts as its own zone, so without zones only the tie-breakers apply. Deterministic.
  */
 final class ZoneAwareSelector {
     private ZoneAwareSelector() {}
 
-    /** Returns up to {@code count} nodes besides the fixed ones. Preferred nodes, best first, win ties. */
+    /** Selects up to {@code count} nodes in addition to {@code fixedNodes}. Ties go to {@code preferred}, in order. */
     static List<NodeName> choose(PlannedLoads loads, List<NodeName> fixedNodes, List<NodeName> preferred, int count) {
         List<NodeName> selected = new ArrayList<>(fixedNodes);
         List<NodeName> favoured = new ArrayList<>(preferred);
@@ -38,7 +38,7 @@ final class ZoneAwareSelector {
         return selected.subList(fixedNodes.size(), selected.size());
     }
 
-    /** Excludes a new node, which has not announced its zone yet, and a draining one, which is about to stop. */
+    /** Whether a replica may move to the node for zone spread. Not if the node is draining or its zone is unknown. */
     private static boolean mayDisplace(PlannedLoads loads, NodeName node) {
         return loads.zone(node) != null && !loads.isDraining(node);
     }

@@ -6,7 +6,7 @@ import io.leveret.node.cluster.metadata.AppliedEntry;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Tracks which peers' metadata histories match or contradict this node's. Deterministic. Not thread-safe. */
+/** Tracks which peers' metadata logs match or contradict this node's log. Deterministic. Not thread-safe. */
 final class HistoryComparison {
     private final Set<NodeName> matching = new HashSet<>();
     private final Set<NodeName> contradicting = new HashSet<>();
@@ -15,15 +15,15 @@ final class HistoryComparison {
     enum Verdict {
         /** Too few peers have responded. */
         OPEN,
-        /** A majority has the same history. */
+        /** A majority of the voters has the same metadata log as this node. */
         CONFIRMED,
-        /** Some peers contradict this node, and neither side has a majority, so neither may serve. */
+        /** Some peers' logs contradict this node's, and neither side has a majority, so neither may serve clients. */
         DISPUTED,
-        /** A majority has a different history. */
+        /** A majority of the voters has a metadata log that contradicts this node's. */
         OUTVOTED
     }
 
-    /** Starts a round. A contradiction persists until its node opens a new link, as entries are never undone. */
+    /** Starts a new round of comparisons. Mismatches are kept, because applied log entries are never undone. */
     void startRound() {
         matching.clear();
     }
@@ -36,7 +36,7 @@ final class HistoryComparison {
         }
     }
 
-    /** Called on a new link. Clears the contradiction, because the peer may have discarded its metadata since. */
+    /** Called when a peer reconnects. Clears its mismatch, because it may have discarded its metadata meanwhile. */
     void onLinkUp(NodeName peer) {
         contradicting.remove(peer);
     }

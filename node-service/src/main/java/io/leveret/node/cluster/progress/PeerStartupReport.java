@@ -3,10 +3,10 @@ package io.leveret.node.cluster.progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's view of a node that is about to start. The peer responds regardless of its own state.
+ * A peer's response to a starting node, which checks whether its data directory is stale. Sent in any state.
  *
  * @param clusterId the responder's cluster id, or null if it has none
- * @param seen the highest progress mark that the responder has seen from the requester
+ * @param seen the highest {@link ProgressMark} that the responder has seen from the requester
  * @param isMember whether the requester is a member. Like {@code isVoter}, valid only in state {@code SERVING}.
  */
 public record PeerStartupReport(

@@ -42,11 +42,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges progress marks with the peers, and compares this node's applied metadata with theirs. A round queries all
- * members. It runs after a metadata change, on a new link, on a clean shutdown, and otherwise every few seconds. An
- * idle node writes nothing.
+ * Detects rolled-back data directories by exchanging {@link ProgressMark}s with the peers, and comparing this node's
+ * applied metadata log with theirs. A round queries all members. It runs after a metadata change, on a new link, on a
+ * clean shutdown, and otherwise every few seconds. An idle node writes nothing.
  *
- * <p>Runs on its own thread, because a mark must be on disk before it is sent. Bound: one round at a time.
+ * <p>Runs on its own thread, because a mark must be on disk before it is sent. At most one round is in flight.
  */
 public final class ProgressExchange implements PeerListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressExchange.class);
@@ -85,7 +85,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private boolean isRoundRequested;
     private boolean isDisputed;
 
-    /** Persists the first mark of this boot. The journal position grows whenever the journal stores something. */
+    /** Persists this process's first {@link ProgressMark}. {@code journalPosition} grows with each journal write. */
     public ProgressExchange(
             RatisMetadataStore store,
             LongSupplier journalPosition,
@@ -130,7 +130,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         return outvoted;
     }
 
-    /** Runs a final round on shutdown. Completes within seconds, once the peers' new marks are stored. */
+    /** Exchanges {@link ProgressMark}s a last time at shutdown. Completes within seconds, once they are stored. */
     public CompletionStage<?> runFinalRound() {
         CompletableFuture<Boolean> completion = new CompletableFuture<>();
         runOnWorker(() -> {
@@ -184,7 +184,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         return delay;
     }
 
-    /** Records the last applied entry. Histories diverge only after a pause, so one entry per burst is enough. */
+    /** Samples the last applied log entry for comparison. One per burst suffices: logs diverge only after a pause. */
     private void sampleAppliedEntry(long now) {
         long index = store.lastApplied().index();
         if (index == sampledIndex) {
@@ -206,7 +206,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     private void startRound() {
-        // A forced boot starts a new history.
+        // A forced boot starts a new cluster generation, so older entries can no longer be compared.
         unconfirmed.removeIf(entry -> entry.generation() != log.generation());
         List<AppliedEntry> entries = List.copyOf(unconfirmed);
         List<CompletableFuture<Boolean>> waiters = List.copyOf(finalRoundWaiters);
@@ -217,7 +217,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         peers.remove(store.localNode());
         boolean isEnabled = wasEnabledAtStart || new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
         if (!isEnabled || peers.isEmpty()) {
-            // Without a log the voters are not known yet.
+            // A node without a Raft log has no list of voters yet, so its result stays open.
             finishRound(
                     entries,
                     waiters,
@@ -253,7 +253,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             List<AppliedEntry> entries, List<CompletableFuture<Boolean>> waiters, HistoryComparison.Verdict verdict) {
         isRoundInFlight = false;
         if (verdict == HistoryComparison.Verdict.CONFIRMED) {
-            // Keep the last entry, because the current majority may be lost later.
+            // Keep the last entry for future comparisons, because the majority that confirmed it may be lost.
             unconfirmed.removeAll(entries.subList(0, Math.max(0, entries.size() - 1)));
             confirmed.complete(true);
         } else if (verdict == HistoryComparison.Verdict.OUTVOTED) {
@@ -288,7 +288,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
 
     private CompletionStage<ByteBuffer> handleRequest(NodeName peer, ByteBuffer request) {
         RecordReader in = toReader(request);
-        // Set if the peer is stopping. Issuing a new mark makes any earlier disk snapshot detectable as stale.
+        // A stopping peer gets a fresh ProgressMark, so it can later detect a restore of this node's older disk state.
         boolean isPeerStopping = in.getFlag();
         List<AppliedEntry> peerEntries = ProgressFile.readEntries(in);
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Contents of the file that stores the progress marks of a node and its peers, and the applied log entries that have
- * not been compared with a majority yet. See docs/internals/formats.md. Immutable.
+ * Contents of the file that stores the {@link ProgressMark}s of a node and its peers, and the applied log entries that
+ * have not been compared with a majority yet. See docs/internals/formats.md. Immutable.
  */
 public record ProgressFile(
         ProgressMark localMark, Map<NodeName, ProgressMark> peerMarks, List<AppliedEntry> unconfirmed) {
@@ -32,7 +32,7 @@ public record ProgressFile(
         return new AtomicFile(MetadataDirectory.resolve(dataDir).resolve("progress"));
     }
 
-    /** Treats a corrupt file as missing. That is safe, as the peers then consider the directory rolled back. */
+    /** Reads the file. A corrupt file counts as missing, which is safe: peers then treat the directory as stale. */
     public static ProgressFile read(Path dataDir) throws IOException {
         try {
             return file(dataDir)
@@ -86,7 +86,7 @@ public record ProgressFile(
         file(dataDir).write(out.finishWithChecksum());
     }
 
-    /** Returns the mark of a directory with the given last boot. Release 0.3.0 boots without updating the file. */
+    /** Returns this node's mark for its last boot number. The stored one may be older, as 0.3.0 does not update it. */
     public ProgressMark localMarkForBoot(long boot) {
         return localMark.boot() == boot ? localMark : new ProgressMark(boot, 0);
     }

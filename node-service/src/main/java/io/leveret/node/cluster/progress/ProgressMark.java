@@ -4,10 +4,11 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 
 /**
- * A high-water mark of a data directory's progress. A mark is on disk before any peer sees it. If a directory's mark is
- * lower than a peer has recorded, it was therefore rolled back, or another directory has served since.
+ * A version number for the contents of a data directory, used to detect rollbacks. It is written to disk before any
+ * peer sees it. So if a peer has recorded a higher mark than the directory has, then the directory was rolled back, or
+ * the node has run with another directory since.
  *
- * @param count incremented within a boot whenever a peer queries after the journal or the metadata has changed
+ * @param count incremented whenever a peer requests the mark and the journal or the metadata has changed
  */
 public record ProgressMark(long boot, long count) implements Comparable<ProgressMark> {
     /** Lower than any other mark. */

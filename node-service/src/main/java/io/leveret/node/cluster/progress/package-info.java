@@ -1,4 +1,4 @@
-/** Detects stale data directories from the progress marks that peers record. See docs/operating/recovery.md. */
+/** Detects stale data directories, using version numbers that peers record. See docs/operating/recovery.md. */
 @NullMarked
 package io.leveret.node.cluster.progress;
 

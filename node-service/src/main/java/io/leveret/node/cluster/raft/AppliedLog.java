@@ -43,7 +43,7 @@ public final class AppliedLog {
 
     public AppliedEntry.Match compare(List<AppliedEntry> peerEntries) {
         RaftServer.Division division = store.raft().division();
-        // Unlike the store, Ratis counts entries without commands, at which a snapshot may end.
+        // Use Ratis's index: unlike the store's, it includes entries without commands, where a snapshot may end.
         TermIndex lastApplied =
                 division == null ? null : division.getStateMachine().getLastAppliedTermIndex();
         if (lastApplied == null) {

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements linearizable reads. A barrier is a Raft read that returns once this node has applied everything committed
- * before it. One barrier at a time serves all requests that arrived before it was sent, so a thousand clients that miss
- * the same queue cost only one or two reads. Steps run on the store's worker; {@link #request} is thread-safe. Bound:
- * one request per caller.
+ * before it. One barrier at a time serves all requests that arrived before it was sent, so a thousand clients that look
+ * up the same missing queue cost only one or two reads. Runs on the metadata worker thread, but {@link #request} is
+ * thread-safe. Holds at most one request per caller.
  */
 final class BarrierReads {
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
-    /** Initial delay before nudging the leader, which then doubles. Longer than most writes, including their fsync. */
+    /** Initial delay before a slow read prompts the Raft leader to announce its commits. Exceeds most write times. */
     private static final long INITIAL_NUDGE_NANOS = Duration.ofMillis(10).toNanos();
 
     private final LocalRaftServer raft;
@@ -54,7 +54,7 @@ final class BarrierReads {
         return waiter.future;
     }
 
-    /** Advances the reads. Returns the nanoseconds until the next step is due, or null if no request is pending. */
+    /** Sends and completes reads. Returns the nanoseconds until the next call is due, or null if none is pending. */
     @Nullable
     Long step(long now) {
         CompletableFuture<RaftClientReply> barrier = inFlightBarrier;
@@ -87,13 +87,13 @@ final class BarrierReads {
         return currentWaiters.isEmpty() && queuedWaiters.isEmpty() ? null : nudgeIfDue(now);
     }
 
-    /** Abandons the barrier in flight, so that the next step sends a new one. */
+    /** Abandons the Raft read in flight, so that the next {@link #step} sends a new one. */
     void resend(long now) {
         inFlightBarrier = null;
         nextAttempt = now;
     }
 
-    /** Nudges the leader if needed. Returns the nanoseconds until the next step is due. */
+    /** Prompts the Raft leader to announce its commits if a read is slow. Returns the nanoseconds to the next check. */
     private long nudgeIfDue(long now) {
         if (inFlightBarrier == null) {
             return RETRY_NANOS;
@@ -117,7 +117,7 @@ final class BarrierReads {
         return true;
     }
 
-    /** Fails all pending requests. Called after the last step. */
+    /** Fails all pending requests. Called after the worker thread has stopped. */
     void close() {
         isClosed = true;
         currentWaiters.forEach(BarrierReads::failAsStopping);

@@ -5,11 +5,11 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import java.io.IOException;
 
-/** Checks a starting node's boot number against the cluster's record, because a boot must never be reused. */
+/** Checks that a starting node's boot number is higher than the cluster has recorded, so that none is reused. */
 public final class BootCheck {
     private BootCheck() {}
 
-    /** Thrown when this start cannot continue, but the next one can. */
+    /** Thrown if the boot number is too low. It has been raised on disk, so the next start will pass this check. */
     public static final class BootTooLowException extends IOException {
         BootTooLowException(String message) {
             super(message);
@@ -17,7 +17,7 @@ public final class BootCheck {
     }
 
     /**
-     * Fails if the boot is too low, after raising the stored boot above the recorded one for the next start.
+     * Throws if the boot number is not above the one in the metadata, after storing a higher one for the next start.
      * {@code hadLog} is whether the data directory belonged to this cluster before this start.
      */
     static void verifyBoot(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)

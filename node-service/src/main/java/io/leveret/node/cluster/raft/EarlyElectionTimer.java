@@ -25,7 +25,7 @@ final class EarlyElectionTimer {
         return exitedNode != null;
     }
 
-    /** Returns whether it is this node's turn to stand. The Raft leader is null during an election. */
+    /** Returns whether it is this node's turn to start an election. {@code leader} is null during an election. */
     boolean checkDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
         NodeName exited = exitedNode;
         if (exited == null) {

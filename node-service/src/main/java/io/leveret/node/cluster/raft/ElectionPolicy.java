@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * own log says about its membership, because an interrupted configuration change may need that vote (Ongaro,
  * "Consensus: Bridging Theory and Practice", section 4.1). In Ratis, a joining node refuses to vote, and a leaving node
  * shuts down at its first election, which leaves a two-node cluster permanently leaderless. This class therefore lets
- * every node vote, and only voters stand. Thread-safe.
+ * every node vote, but only voters become candidates. Thread-safe.
  */
 final class ElectionPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionPolicy.class);
@@ -40,7 +40,7 @@ final class ElectionPolicy {
         }
     }
 
-    /** Sets whether this node is a learner, which never stands, even if older log entries list it as a voter. */
+    /** Sets whether this node is a learner, which never starts an election even if its log lists it as a voter. */
     void setLearner(boolean learner) {
         isLearner = learner;
         updateEligibility();

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts an election as soon as the Raft leader has exited, or has been silent for the election timeout. In the first
- * case, {@link EarlyElectionTimer} staggers the voters. Steps run on the store's worker; {@link #onProcessExited} is
- * thread-safe.
+ * case, {@link EarlyElectionTimer} staggers the voters. Runs on the metadata worker thread, but
+ * {@link #onProcessExited} is thread-safe.
  */
 final class ElectionTrigger implements AutoCloseable {
 
     /** Interval between pre-vote rounds. Also allows the leader's heartbeat to arrive after all nodes were paused. */
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Staggers the voters. Two simultaneous pre-votes would reset each other's timer, and neither node would stand. */
+    /** Delay between voters' pre-votes. Simultaneous ones would reset each other's timers, so no election starts. */
     private static final long STAGGER_NANOS = Duration.ofMillis(30).toNanos();
 
     private final LocalRaftServer raft;
@@ -34,10 +34,10 @@ final class ElectionTrigger implements AutoCloseable {
     private final PreVoteRequester preVotes = new PreVoteRequester();
     private volatile boolean detectsSilence;
     private @Nullable PreVoteState preVoteState;
-    /** The earliest time at which the leader can have been silent for the timeout. */
+    /** Time of the next check, which is the earliest that the Raft leader's heartbeat timeout can expire. */
     private long nextCheckAt;
 
-    /** Pre-vote state for one period of leader silence. */
+    /** State of the pre-vote attempts since the Raft leader last sent a message. */
     private static final class PreVoteState {
         final RaftPeerId leader;
         final Set<RaftPeerId> grantedVoters = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ final class ElectionTrigger implements AutoCloseable {
         this.wakeWorker = wakeWorker;
     }
 
-    /** Enables silence detection. Otherwise only Ratis's own timer detects a silent leader. */
+    /** Enables early elections when the Raft leader stops responding. Otherwise only Ratis's slower timer applies. */
     void enableSilenceDetection() {
         detectsSilence = true;
     }
@@ -68,7 +68,7 @@ final class ElectionTrigger implements AutoCloseable {
         wakeWorker.run();
     }
 
-    /** Starts an election if one is due. Returns the nanoseconds until the next step is due. */
+    /** Starts an election if one is due. Returns the nanoseconds until the next call is due. */
     long step(long now, Supplier<Set<NodeName>> voters) {
         for (NodeName node = exitedNodes.poll(); node != null; node = exitedNodes.poll()) {
             earlyElection.onProcessExited(node, now);

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * message, and requesting one costs more than the entry itself. This is safe, because two logs that contain an entry
  * with the same index and term are identical up to that entry (Ongaro and Ousterhout, "Raft", section 5.3).
  *
- * <p>Steps run on the store's worker; the other methods are thread-safe. Bound: one entry per caller.
+ * <p>{@link #step} runs on the metadata worker; the rest is thread-safe. Holds one entry per waiting caller.
  */
 final class FollowerCommitAdvancer {
-    /** If the entry has not arrived within this time, the node falls back to a barrier read. */
+    /** If an awaited log entry has not been applied within this time, the node falls back to a linearizable read. */
     private static final long FALLBACK_DELAY_NANOS = Duration.ofMillis(50).toNanos();
 
     private record Waiter(LogPosition position, long deadline, CompletableFuture<@Nullable Void> future) {}
@@ -44,7 +44,7 @@ final class FollowerCommitAdvancer {
         completeWaiters();
     }
 
-    /** Completes when this node has applied the entry. Fails under the same conditions as a barrier read. */
+    /** Completes when this node has applied the entry. Fails if no majority responds in time, or the node stops. */
     CompletableFuture<@Nullable Void> whenApplied(LogPosition position, long now) {
         Waiter waiter = new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>());
         waiters.add(waiter);
@@ -74,7 +74,7 @@ final class FollowerCommitAdvancer {
         }
     }
 
-    /** Commits awaited entries. Returns the nanoseconds until the next step is due, or null if there are no waiters. */
+    /** Commits the entries that callers await. Returns the nanoseconds until the next call, or null if none waits. */
     @Nullable
     Long step(RaftServer.@Nullable Division division, int generation, BarrierReads barrierReads, long now) {
         for (Waiter waiter : waiters) {

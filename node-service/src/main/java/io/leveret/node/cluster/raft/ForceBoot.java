@@ -85,8 +85,8 @@ public final class ForceBoot {
     }
 
     /**
-     * Prepares the closed store to rejoin a force-booted node at its next start, and creates the report.
-     * {@code messageCounts} is keyed by journal stream.
+     * Prepares a stopped node to rejoin a cluster that was force-booted without it, and writes the
+     * {@link ForceBootReport}. {@code messageCounts} is keyed by replica generation.
      */
     public static void prepareRejoin(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> messageCounts)
             throws IOException {
@@ -103,8 +103,8 @@ public final class ForceBoot {
     }
 
     /**
-     * Saves the image that a forced boot starts with, to distinguish queues deleted later from queues that this node
-     * never had. Returns the saved image, which is that of the first attempt if the boot was interrupted.
+     * Saves the metadata that a forced boot starts with, to distinguish queues deleted later from queues that this node
+     * never had. If an interrupted attempt has already saved it, keeps and returns that earlier copy.
      */
     public static ClusterImage saveInitialImage(Path dir, ClusterImage image) throws IOException {
         Path file = FileTree.createDirectories(dir.resolve(IMAGES_DIR)).resolve(image.generation() + ".image");
@@ -125,7 +125,7 @@ public final class ForceBoot {
         return List.copyOf(replicas);
     }
 
-    /** Deletes the images that {@link #formerReplicas} reads, once all nodes have rejoined or been removed. */
+    /** Deletes the metadata copies saved by forced boots. Called once all nodes have rejoined or been removed. */
     public static void deleteSavedImages(Path dir) throws IOException {
         FileTree.delete(dir.resolve(IMAGES_DIR));
     }
@@ -139,13 +139,13 @@ public final class ForceBoot {
         }
     }
 
-    /** Completes a pending or interrupted preparation. */
+    /** Completes the file changes for a forced boot, if one was requested or interrupted. */
     static void completePreparation(MetadataSettings settings) throws IOException {
         MemberState state = settings.readState();
         if (state.stage() == MemberState.Stage.FORCING) {
             LOG.warn("force_boot: this node continues alone, in cluster generation {}", state.generation());
             Path previousGroup = settings.groupDirectory(state.generation() - 1);
-            // Only after the generation is raised. Otherwise a crash would let that log vote in its former cluster.
+            // Must follow the generation change, or after a crash the old log could vote in its former cluster.
             settings.files().restoreRetiredLog(previousGroup);
             makeSoleVoter(settings, previousGroup);
             Files.move(previousGroup, settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
@@ -153,7 +153,7 @@ public final class ForceBoot {
         }
     }
 
-    /** Returns the number of voters in a closed group. During a configuration change, returns the lower count. */
+    /** Returns the number of voters in a Raft log on disk. During a configuration change, returns the lower count. */
     public static int countVoters(Path groupDir) throws IOException {
         RaftConfigurationProto config = lastConfigEntry(groupDir).getConfigurationEntry();
         return config.getOldPeersCount() == 0
@@ -172,7 +172,7 @@ public final class ForceBoot {
         return last[0];
     }
 
-    /** Makes this node the only voter of a closed group. */
+    /** Rewrites the Raft configuration on disk so that this node is the only voter. Ratis must not be running. */
     static void makeSoleVoter(MetadataSettings settings, Path groupDir) throws IOException {
         LogEntryProto entry = lastConfigEntry(groupDir);
         RaftConfigurationProto config = entry.getConfigurationEntry();

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>A node is added as a learner, which receives the log and becomes a voter once it has caught up. Ratis applies one
  * configuration change at a time, and refuses a change that is based on an outdated voter list.
  *
- * <p>All nodes start with the same list, so two groups cannot form. Steps run on the store's worker, and may take
- * several seconds.
+ * <p>All nodes start with the same list, so two groups cannot form. {@link #step} runs on the metadata worker thread,
+ * and may take several seconds.
  */
 final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
@@ -68,7 +68,7 @@ final class GroupFormation {
         raft.electionPolicy().setLearner(initialStage == Stage.LEARNER);
     }
 
-    /** Returns the generation of this node's data. It equals the cluster's once {@link #step} has returned true. */
+    /** Returns the cluster generation of this node's data. Up to date once {@link #step} has returned true. */
     int generation() {
         return generation;
     }
@@ -78,7 +78,7 @@ final class GroupFormation {
         return initialStage == Stage.VOTER || initialStage == Stage.LEARNER;
     }
 
-    /** Performs the next step. Returns true once this node is a voter, or will become one without further steps. */
+    /** Makes one attempt to form or join the Raft group. Returns true once this node is a voter, or about to be. */
     boolean step() {
         try {
             if (!isGroupStarted) {
@@ -92,7 +92,7 @@ final class GroupFormation {
         return isGroupStarted && isComplete;
     }
 
-    /** Whether another node has a newer generation, in which case this node's data is outdated and must not be used. */
+    /** Whether a peer was force-booted into a newer cluster generation, so that this node's data must not be used. */
     boolean isLeftBehind() {
         for (RaftPeer peer : raft.otherInitialVoters()) {
             try {
@@ -154,7 +154,7 @@ final class GroupFormation {
         isGroupStarted = true;
     }
 
-    /** Whether the peer has a log. A node that is not in the group, or has no entries, counts as new. */
+    /** Whether the peer has a Raft log. False if it is not in the group or its log is empty. */
     private static boolean hasLog(@Nullable GroupInfoReply reply) {
         return reply != null
                 && (reply.getLogInfoProto().hasLastEntry()
@@ -184,8 +184,8 @@ final class GroupFormation {
     }
 
     /**
-     * Requests promotion to voter. Only the leader's view counts, because this node receives the log before it is a
-     * voter, and the promotion may still fail.
+     * Requests that the Raft leader make this node a voter. Checks the leader's voter list rather than the local one,
+     * because this node receives the log before it is a voter, and the promotion may still fail.
      */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
@@ -208,7 +208,7 @@ final class GroupFormation {
         isComplete = true;
     }
 
-    /** Finds this node's voter entry with an old address or name. It is removed first, to prevent double votes. */
+    /** Returns this node's voter entry if it has an old address or name. It must be removed to avoid double votes. */
     private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
         if (view.hasOldAddress(raft.selfPeer())) {
             return raft.self();
@@ -222,7 +222,7 @@ final class GroupFormation {
     private List<RaftPeer> withSelf(List<RaftPeer> current) {
         List<RaftPeer> extended = new ArrayList<>(current);
         if (current.size() == 1) {
-            // A single node may have listened on a different address when it created its log.
+            // The sole voter may have changed its address since it created its log, so use the configured one.
             raft.otherInitialVoters().stream()
                     .filter(configured ->
                             configured.getId().equals(current.get(0).getId()))
@@ -233,8 +233,8 @@ final class GroupFormation {
     }
 
     /**
-     * Completes the join once the metadata lists this node. Until then, the leader removes an unresponsive node from
-     * the voters, and the node requests its vote again on the next start.
+     * Marks the join as complete on disk once the metadata lists this node. Until then, the Raft leader may remove an
+     * unresponsive joiner from the voters, so a restarted node must request its promotion again.
      */
     void markJoinedIfRecorded(ClusterImage image) {
         try {

@@ -60,7 +60,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private static final byte[] EMPTY_ENTRY = {};
 
     private final String clusterName;
-    /** Changes only while this node has no data, when it adopts the generation of the cluster that it finds. */
+    /** The Raft group id. Changes only if this node has no data yet, and finds a cluster of a later generation. */
     private volatile RaftGroupId groupId;
 
     private final RaftPeerId self;
@@ -77,7 +77,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private final RaftAdminClient adminClient;
     private final TermCheck termCheck = new TermCheck(this::requestTerm);
 
-    /** @param onResponse see {@link RaftAuthInterceptor} */
+    /** @param onResponse runs before each response that this Raft server sends; see {@link RaftAuthInterceptor} */
     LocalRaftServer(
             MetadataSettings settings, MemberState state, StateMachine.Registry stateMachines, Runnable onResponse)
             throws IOException {
@@ -98,7 +98,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                 .setParameters(params)
                 .setStateMachineRegistry(stateMachines);
         if (state.stage() == Stage.VOTER || state.stage() == Stage.LEARNER) {
-            // The stored configuration replaces this one as soon as the group has agreed on one.
+            // Only the initial configuration: the one in the Raft log takes precedence as soon as there is one.
             builder.setGroup(buildGroup(state.stage() == Stage.VOTER)).setOption(RaftStorage.StartupOption.RECOVER);
         }
         server = builder.build();
@@ -139,8 +139,8 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
             // The Raft leader contacts a joining node before the log contains its address.
             addressUpdater.update(ProtoUtils.toRaftPeers(change.getPeersList()));
         } else if (request instanceof InstallSnapshotRequestProto snapshot && isOwnGroup(snapshot.getServerRequest())) {
-            // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry. It
-            // declines one that ends at a committed entry, so commit up to there. Everything in a snapshot is
+            // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry.
+            // Advancing the commit index to the snapshot's end makes it decline. This is safe, as a snapshot is always
             // committed.
             RaftServer.Division division = division();
             if (division != null) {
@@ -363,9 +363,9 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     /**
-     * Transfers the leadership to another voter, and returns whether it tried. If that voter is down or lagging, this
-     * node is still the leader a second later, and the next attempt picks another voter. Does nothing if this node is
-     * not the leader, or has just tried.
+     * Transfers the Raft leadership to another voter. If that voter is down or lagging, this node stays the leader, and
+     * the next call picks another voter. Returns false without an attempt if this node is not the leader, or if the
+     * previous attempt was too recent.
      */
     boolean stepDown(long nowNanos) {
         List<RaftPeerId> others = currentVoters().stream()

@@ -61,7 +61,7 @@ final class LogAppenderMonitor {
                 });
     }
 
-    /** Whether this node replicates to a learner. Only a new entry reveals that a learner has caught up. */
+    /** Whether this node replicates to a learner. Ratis notices that one has caught up only on a new entry. */
     static boolean hasLearner(RaftServer.Division division) {
         return RatisInternals.appenders(division)
                 .anyMatch(appender -> division.getRaftConf().getPeer(appender.getFollowerId()) == null);

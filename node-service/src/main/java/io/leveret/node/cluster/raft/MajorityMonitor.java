@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies listeners when this node loses or regains its majority. Feeds Raft's state to {@link MajorityState}, which
- * decides, and performs the read that proves a majority. Steps run on the store's worker; the other methods are
- * thread-safe.
+ * Notifies listeners when this node loses or regains the Raft majority. Reports Raft's state to {@link MajorityState},
+ * and confirms a regained majority with a quorum read. {@link #step} runs on the metadata worker thread; the other
+ * methods are thread-safe.
  */
 final class MajorityMonitor {
     private final LocalRaftServer raft;
@@ -68,7 +68,7 @@ final class MajorityMonitor {
         if (state.relinquishMajority()) {
             listeners.forEach(MajorityListener::onMajorityLost);
         }
-        // A read that started before the suspension proves nothing about the time after it.
+        // Discard any quorum read from before the suspension, because its result would be stale afterwards.
         catchUpRead = null;
         raft.stepDown(now);
     }

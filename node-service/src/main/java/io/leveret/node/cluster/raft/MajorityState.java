@@ -3,7 +3,7 @@ package io.leveret.node.cluster.raft;
 import java.time.Duration;
 
 /**
- * Tracks whether this node belongs to a majority. It loses the majority after the pause-after time without a Raft
+ * Tracks whether this node belongs to a Raft majority. It loses the majority after the pause-after timeout without a
  * leader, and regains it once it has caught up with a leader. A Raft leader without a majority steps down by itself.
  * Not thread-safe.
  */
@@ -32,7 +32,7 @@ final class MajorityState {
         return false;
     }
 
-    /** Gives up the majority immediately. Returns true if this node had one. */
+    /** Marks the majority as lost without waiting for the timeout. Returns true if this node had a majority. */
     boolean relinquishMajority() {
         boolean hadMajority = hasMajority;
         hasMajority = false;

@@ -45,9 +45,9 @@ public final class MemberFiles {
     private final Path generationFile;
     private final Path forcedBootFile;
     private final Path firstBootFile;
-    /** Release 0.3.0 does not start while this file exists. */
+    /** Marks the data directory as stale. Release 0.3.0 refuses to start while this file exists. */
     private final Path outdatedMarker;
-    /** One level deeper than an active log, so that Ratis and {@link MetadataDirectory} ignore it. */
+    /** Location of a Raft log that must no longer vote. Nested, so that Ratis and {@link MetadataDirectory} skip it. */
     final Path retiredLog;
 
     private final Path resetMarker;
@@ -72,7 +72,7 @@ public final class MemberFiles {
         return new MemberFiles(MetadataDirectory.resolve(dataDir));
     }
 
-    /** Reads the member state. The function maps a generation to its Raft group directory. */
+    /** Reads the member state. {@code groupDirs} maps a cluster generation to its Raft group directory. */
     MemberState readState(IntFunction<Path> groupDirs) throws IOException {
         // Read in this order, because a running node stores its cluster's generation before it creates a log.
         boolean hasLog = MetadataDirectory.hasLog(directory);
@@ -97,7 +97,7 @@ public final class MemberFiles {
                 removedNodes);
     }
 
-    /** Reads the stored roster. Returns empty if the node does not belong to a cluster. */
+    /** Reads the stored cluster id and member addresses. Returns empty if the node does not belong to a cluster. */
     public Optional<Roster> roster() throws IOException {
         return readRoster(rosterFile);
     }
@@ -118,13 +118,13 @@ public final class MemberFiles {
         recordLeft(cluster.clusterId(), false);
     }
 
-    /** Records that an operator removed this node from its cluster, so that it ignores that cluster's claims. */
+    /** Records that an operator removed this node from its cluster, so that the cluster cannot take it back. */
     public synchronized void leave(Roster localRoster) throws IOException {
         recordLeft(localRoster.clusterId(), true);
         removeClaim(localRoster);
     }
 
-    /** Whether an operator has removed this node from a cluster, which may be unaware of that. */
+    /** Whether an operator has removed this node from the given cluster, which may still list it as a member. */
     public boolean hasLeft(String clusterId) throws IOException {
         return readLines(leftClustersFile).contains(clusterId);
     }
@@ -142,14 +142,14 @@ public final class MemberFiles {
     }
 
     /**
-     * Returns the cluster that this node's own cluster must yield to, if any. A node that lost its data directory may
-     * have founded a new cluster, and discovers the real one only when its former peers contact it.
+     * Returns another cluster that lists all of this cluster's nodes as its members, and takes precedence. A node that
+     * lost its data may have founded a new cluster, and finds the real one only when former peers contact it.
      */
     public synchronized Optional<Roster> claimAgainst(Roster localRoster) throws IOException {
         return readRoster(claimFile(localRoster));
     }
 
-    /** Records a valid claim and returns true, unless an operator has removed this node from that cluster. */
+    /** Records that another cluster claims this node as a member. Returns false if the claim is invalid or rejected. */
     public synchronized boolean addClaim(Roster localRoster, Roster other, NodeName caller) throws IOException {
         if (hasLeft(other.clusterId()) || !localRoster.mustYieldTo(other, caller)) {
             return false;
@@ -158,7 +158,7 @@ public final class MemberFiles {
         return true;
     }
 
-    /** Rejects another cluster's claim at an operator's request. Returns whether there was a claim. */
+    /** Rejects another cluster's claim that this node is its member. Returns whether there was such a claim. */
     public synchronized boolean rejectClaim(Roster localRoster) throws IOException {
         Optional<Roster> other = claimAgainst(localRoster);
         if (other.isPresent()) {
@@ -177,12 +177,12 @@ public final class MemberFiles {
     }
 
     /**
-     * The node that last used a data directory, stored to detect copies of the directory. The listener is the IP
+     * The node that last used a data directory, stored to detect copies of the directory. {@code listener} is the IP
      * address and port of its control API, which is unique among running nodes.
      */
     public record Owner(NodeName node, String listener) {}
 
-    /** Reads the owner. Returns empty if none is stored or the file is corrupt. */
+    /** Reads which node last used this data directory. Returns empty if the file is missing or corrupt. */
     public Optional<Owner> readOwner() throws IOException {
         try {
             return read(ownerFile, in -> new Owner(new NodeName(in.getText()), in.getText()));
@@ -258,13 +258,13 @@ public final class MemberFiles {
         }
     }
 
-    /** Adopts the cluster's generation, on a node without a log. Drops any interrupted force_boot as obsolete. */
+    /** Stores the cluster's generation on a node without a Raft log, and cancels any interrupted force_boot. */
     void adoptGeneration(int clusterGeneration) throws IOException {
         delete(forcedBootFile);
         write(generationFile, clusterGeneration + "\n");
     }
 
-    /** Requests a forced boot. It is tied to its generation, so a crash between the two writes has no effect. */
+    /** Requests a forced boot. The marker names the next generation, so it has no effect until that is stored too. */
     void requestForcedBoot(Collection<NodeName> removedNodes) throws IOException {
         int next = readGeneration() + 1;
         write(
@@ -283,8 +283,8 @@ public final class MemberFiles {
     }
 
     /**
-     * Retires a closed store's log, so that the next start joins as a learner instead of voting with it. The node keeps
-     * its journal and store id, and {@code ReplicaRetentionPolicy} merges its replicas.
+     * Moves the Raft log aside, so that the next start joins as a learner instead of voting with it. The store must be
+     * closed. The node keeps its journal and store id, and {@code ReplicaRetentionPolicy} merges its replicas.
      */
     public void retireLog(Path groupDir) throws IOException {
         markOutdated();
@@ -293,11 +293,11 @@ public final class MemberFiles {
         } else {
             move(groupDir, retiredLog);
         }
-        // Written last, because this marker together with a log would turn a learner into a voter.
+        // Written last: while the old log is in place, this state would make a learner start as a voter.
         writeJoinState(JoinState.JOINING);
     }
 
-    /** Restores the retired log to force-boot a node that has not caught up, as its new log may lack queues. */
+    /** Restores the log that {@link #retireLog} moved aside. A forced boot needs it, as the new log may be partial. */
     void restoreRetiredLog(Path groupDir) throws IOException {
         if (FileTree.exists(retiredLog)) {
             discard(groupDir);
@@ -313,10 +313,10 @@ public final class MemberFiles {
         }
     }
 
-    /** This node's first boot in a generation. A cluster that has no record of this boot has a different history. */
+    /** This node's first boot number in a cluster generation. Used to detect that the cluster's history differs. */
     private record FirstBoot(long generation, long boot) {}
 
-    /** Called on each start once the cluster has recorded this boot, before the node serves clients. */
+    /** Called on each start once the metadata lists this process as live, before the node serves clients. */
     public void onBootRecorded(long boot) throws IOException {
         delete(outdatedMarker);
         if (readFirstBoot().generation() != readGeneration()) {
@@ -327,7 +327,7 @@ public final class MemberFiles {
         }
     }
 
-    /** Whether this node served after another forced boot than the cluster's, so that their ids may collide. */
+    /** Whether this node and the cluster have served after separate forced boots, so that their ids may collide. */
     public boolean hasDivergedFrom(MajorityReport cluster) throws IOException {
         return cluster.storeId() != null && cluster.boot() < readFirstBoot().boot();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * from it. See docs/internals/membership.md. Deterministic.
  *
  * @param generation the cluster generation, which a forced boot raises
- * @param hasRetiredLog whether the node has retired a log, which still describes its journal
+ * @param hasRetiredLog whether the node has moved an old Raft log aside, which still describes its journal
  * @param isOutdated whether the cluster moved on without this directory, and has not recorded the node as up since
  * @param forcedBootRemovals the nodes that a pending forced boot removes, or null if none is pending
  */
@@ -28,7 +28,7 @@ public record MemberState(
         /** Ratis has created the group directory, but it is empty. */
         UNFORMATTED,
         OWN,
-        /** The log belongs to the previous generation. */
+        /** The log belongs to the previous cluster generation, because a forced boot is being prepared. */
         PREVIOUS,
         /** The log belongs to another Raft group. */
         FOREIGN
@@ -44,7 +44,7 @@ public record MemberState(
         LOST
     }
 
-    /** The action that the next startup takes. */
+    /** What the node does at its next startup, given the state of its data directory. */
     public enum Stage {
         /** Finishes deleting the journal and the metadata. */
         RESETTING,
@@ -52,17 +52,17 @@ public record MemberState(
         FORCING,
         /** Refuses to start, because the log belongs to a cluster with a different secret. */
         FOREIGN,
-        /** Has no log. Creates one with the other founders if none has a log, and otherwise joins as a learner. */
+        /** The node has no Raft log. It joins as a learner, or founds a cluster if no peer has a log either. */
         NEW,
-        /** Has no log, but its cluster exists. Joins as a learner. */
+        /** The node has no Raft log, but its cluster exists. It joins as a learner. */
         JOINING,
-        /** Like {@link #JOINING}, but the node has messages and a retired log. */
+        /** Like {@link #JOINING}, but the node has messages, and an outdated Raft log that was moved aside. */
         RETURNING,
         /** Like {@link #JOINING}, but the node has messages, and its log was corrupt. */
         LOST,
-        /** Has a log, and requests promotion to voter from the Raft leader. */
+        /** The node has a Raft log, and requests promotion to voter from the Raft leader. */
         LEARNER,
-        /** Votes with its log, unless a peer objects. See {@link #needsAdmission}. */
+        /** The node votes with its Raft log, unless a peer reports that it is stale. See {@link #needsAdmission}. */
         VOTER
     }
 
@@ -88,7 +88,7 @@ public record MemberState(
         return joinState == JoinState.JOINING || joinState == JoinState.EMPTY ? Stage.JOINING : Stage.NEW;
     }
 
-    /** Whether the peers must approve before this log may vote. A joining node may be unknown to them. */
+    /** Whether the peers must confirm that this node's data is current before it votes. Joining nodes are exempt. */
     public boolean needsAdmission() {
         return stage() == Stage.VOTER && forcedBootRemovals == null;
     }
@@ -98,7 +98,7 @@ public record MemberState(
         return !isResetting && log != LogState.NONE && log != LogState.UNFORMATTED;
     }
 
-    /** Returns the generation that the log's directory is named after. */
+    /** Returns the cluster generation of the Raft log on disk, which determines the name of its directory. */
     int logGeneration() {
         return log == LogState.PREVIOUS ? generation - 1 : generation;
     }

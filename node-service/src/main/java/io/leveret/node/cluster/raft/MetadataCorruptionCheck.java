@@ -23,8 +23,8 @@ final class MetadataCorruptionCheck {
     private MetadataCorruptionCheck() {}
 
     /**
-     * Moves corrupt metadata to a directory that is named after the boot. Throws if this node is the only voter,
-     * because no other node has the metadata.
+     * Moves corrupt metadata to a separate directory, named after the boot number. Throws if this node is the only
+     * voter, because no other node has the metadata.
      */
     static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
         Path groupDir = settings.groupDirectory(settings.readState().generation());

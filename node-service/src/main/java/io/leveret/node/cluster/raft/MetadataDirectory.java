@@ -46,7 +46,7 @@ public final class MetadataDirectory {
         return FileTree.isDirectory(path) && FileTree.isDirectory(path.resolve("current"));
     }
 
-    /** Fails if another release wrote any log or latest snapshot. Read-only, and ignores corruption. */
+    /** Throws if a Raft log or latest snapshot has an unsupported format version. Read-only; ignores corruption. */
     public static void checkVersions(Path dir) throws IOException {
         for (Path path : FileTree.list(dir)) {
             if (isGroup(path)) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the cross-node freshness guarantees for a store's image that Raft alone does not. Thread-safe. */
+/** Ensures that no node routes with stale metadata after a change completes, which Raft alone does not. Thread-safe. */
 public interface MetadataPropagation {
     /** See {@link Definitions#currentImage}. */
     @Nullable

@@ -89,7 +89,7 @@ public record MetadataSettings(
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns the directory of the log that describes the journal. */
+    /** Returns the directory of the Raft log that matches the stored messages: the retired log, if there is one. */
     Path logDirectory() throws IOException {
         MemberState state = readState();
         return state.hasRetiredLog() ? files().retiredLog : groupDirectory(state.logGeneration());

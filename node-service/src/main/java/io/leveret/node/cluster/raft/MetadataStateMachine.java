@@ -51,9 +51,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Ratis state machine, which holds the image and applies the log to it. Ratis calls all mutating methods on one
- * thread, in log order. A corrupt snapshot or log entry stops the node, because its image would diverge from the other
- * nodes'. So does running out of memory. A command whose rule throws is refused instead.
+ * The Ratis state machine, which applies the Raft log to the cluster metadata. Ratis calls all mutating methods on one
+ * thread, in log order. A corrupt snapshot or log entry, or running out of memory, stops the node, because its metadata
+ * would diverge from the other nodes'. A command that throws while it is applied is refused instead.
  */
 final class MetadataStateMachine extends BaseStateMachine {
     /** Receives state machine events, on the apply thread. */
@@ -90,7 +90,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
-        // Without this transition every later installation of a snapshot fails.
+        // Ratis needs this life cycle transition, or every later snapshot installation fails.
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -150,7 +150,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         listener.onSnapshotLoaded(toPosition(snapshot.getTermIndex()), image);
     }
 
-    /** Ratis ignores a snapshot that it cannot read, and would start from a log that lacks the older entries. */
+    /** Throws if snapshot files exist. Ratis ignores unreadable ones, and would start without the older entries. */
     private static void requireNoSnapshots(File dir) throws IOException {
         String[] files = dir.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
@@ -204,15 +204,14 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.getIndex();
     }
 
-    /** Ratis calls this for each entry, and would list the directory every time until a snapshot exists. */
+    /** Skips the lookup until a snapshot exists, because Ratis would list the directory for every log entry. */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         return hasSnapshot ? super.getLatestSnapshot() : null;
     }
 
     @Override
-    @SuppressWarnings(
-            "IllegalCatch") // Ratis would merely close the group, as if this node had been removed from the cluster
+    @SuppressWarnings("IllegalCatch") // otherwise Ratis silently closes the group, as if this node had been removed
     public CompletableFuture<Message> applyTransaction(TransactionContext tx) {
         TermIndex termIndex = TermIndex.valueOf(tx.getLogEntry());
         try {
@@ -258,7 +257,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return new LogPosition(image.generation(), termIndex.getTerm(), termIndex.getIndex());
     }
 
-    /** Serves a barrier read. Ratis calls this once the node has applied everything committed before the request. */
+    /** Serves a linearizable read. Ratis calls this once the node has applied all previously committed entries. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -287,10 +286,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         listener.onLeaderElected();
     }
 
-    /** Stops the node, because Ratis would keep the group open and fail every later append. */
+    /** Stops the node after a log write error, because Ratis would keep running and fail every later append. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        // A normal stop interrupts the writer, which closes its file.
+        // Not an error during shutdown, which interrupts the log writer and thereby closes its file.
         if (!Interruption.isCausedByInterrupt(cause) && getLifeCycleState() == LifeCycle.State.RUNNING) {
             faultHandler.onFatalError("cannot write the metadata (Raft) log", cause);
         }

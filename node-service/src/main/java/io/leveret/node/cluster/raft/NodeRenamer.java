@@ -43,7 +43,7 @@ public final class NodeRenamer {
         files.removeRenameRequest();
     }
 
-    /** Prepares a closed store to vote under the new name in the settings. May be repeated until it is opened. */
+    /** Prepares the Raft files for the node's new name. The store must be closed. Idempotent until it is opened. */
     public static void prepare(MetadataSettings settings) throws IOException {
         if (settings.voters().size() == 1) {
             ForceBoot.makeSoleVoter(

@@ -18,7 +18,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Sends pre-votes to check whether the other voters would elect this node in place of a silent leader. Ratis does so
- * too, but its timer fires only once per election timeout, and so takes up to four times the minimum. Not thread-safe.
+ * too, but checks only once per election timeout, so it can take four times the minimum timeout. Not thread-safe.
  */
 final class PreVoteRequester implements AutoCloseable {
 
@@ -36,8 +36,8 @@ final class PreVoteRequester implements AutoCloseable {
     /**
      * Completes with whether a majority grants the pre-vote. Never fails.
      *
-     * @param granted the voters that have already agreed during this silence; updated by this call. They would
-     *     refuse a second request, because a pre-vote resets their election timer.
+     * @param granted the voters that have already agreed since the leader stopped responding; updated by this call.
+     *     They would refuse a second request, because a pre-vote resets their election timer.
      */
     CompletableFuture<Boolean> requestPreVotes(
             RaftServer.Division division, RaftPeerId leader, Set<RaftPeerId> granted) {

@@ -76,13 +76,13 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     private List<RaftGroupId> listGroups(RaftPeerId peer) throws IOException {
-        // The first generation's group id serves as the password. See RaftAuthInterceptor.
+        // The group id of generation 0 is derived from the secret, and authenticates the call. See RaftAuthInterceptor.
         RaftClientReply reply =
                 call(new GroupListRequest(clientId, peer, groupIdOf.apply(0), callIds.incrementAndGet()));
         return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
     }
 
-    /** Returns the peer's generation if it is newer than the given one, and otherwise the given one. */
+    /** Returns the higher of the peer's cluster generation and the given generation. */
     int newerGeneration(RaftPeerId peer, int generation) throws IOException {
         List<RaftGroupId> groups = listGroups(peer);
         for (int candidate = generation + 1;
@@ -131,7 +131,7 @@ final class RaftAdminClient implements AutoCloseable {
         return new SetConfigurationRequest(clientId, leader, groupId.get(), callIds.incrementAndGet(), args);
     }
 
-    /** Sends a request with a timeout, which some calls lack, so that a frozen peer cannot block this node. */
+    /** Sends a request and enforces a timeout, which some Ratis calls lack, so a frozen peer cannot block this node. */
     private RaftClientReply call(RaftClientRequest request) throws IOException {
         try {
             return CompletableFuture.supplyAsync(() -> send(request), pool).get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -163,7 +163,7 @@ final class RaftAdminClient implements AutoCloseable {
         rpc.addRaftPeers(peers);
     }
 
-    /** Closes the connection to a peer without Ratis's wait for pending calls. The next call opens a new one. */
+    /** Closes the connection to a peer without waiting for pending calls. The next call opens a new connection. */
     void closeConnection(RaftPeerId peer, Throwable reason) {
         Interruption.runInterrupted(() -> rpc.handleException(peer, reason, true));
     }

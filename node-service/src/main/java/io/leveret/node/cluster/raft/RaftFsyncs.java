@@ -16,7 +16,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 final class RaftFsyncs {
     private RaftFsyncs() {}
 
-    /** Must run before the log is opened. Ratis treats all entries that it reads as flushed, even after a kill. */
+    /** Fsyncs the Raft files before they are opened. Ratis assumes that all it reads is durable, even after a kill. */
     static void fsyncBeforeRecovery(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getCurrentDir().toPath());
         FileTree.fsync(storage.getStateMachineDir().toPath());

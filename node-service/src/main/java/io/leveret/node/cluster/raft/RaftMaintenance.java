@@ -26,7 +26,7 @@ final class RaftMaintenance {
     private long lastStepNanos;
     private long snapshotIndex = -1;
 
-    /** @param commandsPerSnapshot needed because Ratis counts entries, which may hold hundreds of commands each */
+    /** @param commandsPerSnapshot the snapshot interval; Ratis's own counts entries, which may hold many commands */
     RaftMaintenance(LocalRaftServer raft, long commandsPerSnapshot, long now) {
         this.raft = raft;
         this.commandsPerSnapshot = commandsPerSnapshot;
@@ -68,9 +68,9 @@ final class RaftMaintenance {
     }
 
     /**
-     * Returns a data node to take over if this node is a witness and leads, because losing a small witness should not
-     * cause an election. While a live node is unresponsive there is none, because a transfer would delay the failover
-     * of that node's queues.
+     * If this node is a witness and the Raft leader, returns a data node to hand the leadership to, so that losing the
+     * witness causes no election. Returns empty while a live node is unresponsive, because a transfer would delay the
+     * failover of that node's queues.
      */
     private Optional<RaftPeerId> successorIfWitness(ClusterImage image) {
         ClusterNode localNode = image.node(new NodeName(raft.self().toString()));

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  *                                         '--(deadline)--> failed, outcome unknown
  * </pre>
  *
- * <p>Retries are safe, because the image deduplicates proposals by number. Steps run on the store's worker;
- * {@link #propose} and {@link #onApplied} are thread-safe.
+ * <p>Retries are safe, because the state machine deduplicates proposals by number. Runs on the metadata worker thread,
+ * but {@link #propose} and {@link #onApplied} are thread-safe.
  */
 final class RaftProposer {
-    /** Maximum number of proposals in flight. Lower than the number of results that the image keeps per client. */
+    /** Maximum number of proposals in flight. Lower than the number of results kept per node for deduplication. */
     static final int MAX_IN_FLIGHT = 1024;
 
     /** Maximum number of queued proposals, enough for a whole definitions file. Further ones fail immediately. */
@@ -52,7 +52,7 @@ final class RaftProposer {
     private static final int MAX_BATCH_BYTES = 32 << 10;
 
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
-    /** Maximum time that an in-flight entry holds back the next one, for example after its leader has failed. */
+    /** Maximum time that new proposals wait for the previous log entry, which may be lost with a failed leader. */
     private static final long MAX_HOLD_NANOS = Duration.ofMillis(50).toNanos();
     /** Time after which a request without a response is resent. */
     private static final long ATTEMPT_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
@@ -72,7 +72,7 @@ final class RaftProposer {
     private long lastNumber;
     private volatile boolean isClosed;
 
-    /** @param catchUp applies a commit locally right away, instead of at the Raft leader's next heartbeat */
+    /** @param catchUp makes this node apply a committed entry without waiting for the Raft leader's next heartbeat */
     RaftProposer(
             NodeName node,
             NodeIdentity identity,
@@ -93,7 +93,7 @@ final class RaftProposer {
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
         final long deadline;
         byte[] bytes = {};
-        /** Written by the thread that receives the reply of an attempt. */
+        /** When to resend this proposal. Also written by the thread that receives the Raft reply. */
         volatile long nextAttempt;
 
         PendingProposal(ClusterCommand command, String author, long deadline) {
@@ -118,7 +118,7 @@ final class RaftProposer {
         return pending.result;
     }
 
-    /** Sends the proposals that are due. Returns the nanoseconds until the next step, or null if none is pending. */
+    /** Sends the proposals that are due. Returns the nanoseconds until the next call, or null if none is pending. */
     @Nullable
     Long step(long now) {
         if (shouldHoldBack(now)) {
@@ -151,7 +151,7 @@ final class RaftProposer {
         return inFlight.isEmpty() && queued.isEmpty() ? null : RETRY_NANOS;
     }
 
-    /** Group commit: proposals that arrive while an entry is in flight share the next. A lone one never waits. */
+    /** Whether to delay sending while a log entry is in flight, so that new proposals are batched into the next. */
     private boolean shouldHoldBack(long now) {
         return holdUntil - now > 0 && lastSent.stream().anyMatch(proposal -> !proposal.result.isDone());
     }
@@ -161,7 +161,7 @@ final class RaftProposer {
         return !queued.isEmpty();
     }
 
-    /** Makes the next step resend all in-flight proposals. */
+    /** Makes the next call of {@link #step} resend all in-flight proposals. */
     void resend(long now) {
         inFlight.values().forEach(proposal -> proposal.nextAttempt = now);
     }
@@ -185,7 +185,7 @@ final class RaftProposer {
         inFlight.put(id.number(), pending);
     }
 
-    /** Sends proposals in shared entries, because an entry costs much more than each command in it. */
+    /** Packs the proposals into few log entries and sends them, as the cost per entry dominates. */
     private void sendInBatches(List<PendingProposal> due, long now) {
         int from = 0;
         int bytes = 0;
@@ -216,7 +216,7 @@ final class RaftProposer {
 
     private void onReply(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
         boolean isCommitted = reply != null && reply.isSuccess();
-        // A successful reply needs no retry, because the outcome comes from this node's own log.
+        // After a successful reply, stop retrying. The proposal completes when this node applies its entry.
         pending.nextAttempt = isCommitted ? pending.deadline : sentAt + RETRY_NANOS;
         if (reply != null && isCommitted && !pending.result.isDone() && !raft.isLeader()) {
             catchUp.accept(
@@ -226,8 +226,8 @@ final class RaftProposer {
     }
 
     /**
-     * Returns the author of a local proposal, or null for another process's. Must be called before {@link #onApplied}.
-     * After the deadline, the internal user is returned.
+     * Returns the user who made a proposal, or null if it came from another process. Returns the internal user if the
+     * proposal has timed out. Must be called before {@link #onApplied}.
      */
     @Nullable
     String author(ProposalId id) {
@@ -250,7 +250,7 @@ final class RaftProposer {
         return false;
     }
 
-    /** Called when a whole image is installed. Completes the proposals whose results it contains. */
+    /** Called when a metadata snapshot is installed. Completes the proposals whose results it contains. */
     void onImageReloaded(ClusterImage image) {
         ClientResults results = image.results.get(node);
         if (results != null && isLocalProcess(node, results.boot(), results.storeId())) {
@@ -267,7 +267,7 @@ final class RaftProposer {
         return name.equals(node) && boot == identity.boot() && storeId.equals(identity.storeId());
     }
 
-    /** Fails all incomplete proposals. Called after the last step. */
+    /** Fails all incomplete proposals. Called after the worker thread has stopped. */
     void close() {
         isClosed = true;
         inFlight.values().forEach(RaftProposer::failAsStopping);

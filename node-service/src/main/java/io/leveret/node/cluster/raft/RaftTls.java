@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 final class RaftTls {
     private RaftTls() {}
 
-    /** Returns the settings for Ratis's own clients, which consult these managers on each handshake. */
+    /** Returns the TLS settings for Ratis's clients. Each handshake uses the current keys and trusted certificates. */
     static GrpcTlsConfig clientConfig(TlsMaterial tls) {
         return new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
     }

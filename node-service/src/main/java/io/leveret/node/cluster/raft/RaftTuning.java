@@ -65,7 +65,7 @@ final class RaftTuning {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(props, millis(firstMillis));
         RaftServerConfigKeys.Rpc.setRequestTimeout(props, seconds(REQUEST_TIMEOUT_SECONDS));
         RaftClientConfigKeys.Rpc.setRequestTimeout(props, seconds(REQUEST_TIMEOUT_SECONDS));
-        // Call ids are never reused. By default an idle node would retain the replies from its last busy minute.
+        // Call ids are never reused, so expire Ratis's retry cache early. By default it retains a minute of replies.
         RaftServerConfigKeys.RetryCache.setExpiryTime(props, seconds(REQUEST_TIMEOUT_SECONDS));
         // By default the leader waits 1 ms between entries, and 5 s before it retries an unreachable follower.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(props, TimeDuration.ZERO);
@@ -77,7 +77,7 @@ final class RaftTuning {
     private static void configureLog(RaftProperties props) {
         SizeInBytes maxCommandSize = SizeInBytes.valueOf(MAX_COMMAND_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(props, maxCommandSize);
-        // The server starts only if this is slightly larger than the limit above.
+        // Ratis starts only if the write buffer is slightly larger than the appender's buffer limit.
         RaftServerConfigKeys.Log.setWriteBufferSize(
                 props, SizeInBytes.valueOf(MAX_COMMAND_BYTES + BUFFER_MARGIN_BYTES));
         RaftServerConfigKeys.Log.setSegmentSizeMax(props, SizeInBytes.valueOf(SEGMENT_BYTES));
@@ -86,7 +86,7 @@ final class RaftTuning {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(props, SizeInBytes.valueOf(SNAPSHOT_CHUNK_BYTES));
         // By default a follower chains its appends, and after one failure all later ones fail until it restarts.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(props, false);
-        // This would add an entry per commit for nothing: a starting node waits for the leader's commit index.
+        // Do not log each commit index. It is not needed, because a starting node waits for the leader's.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(props, false);
         // A long-absent node must not prevent the others from truncating their logs. It gets a snapshot later.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(props, true);

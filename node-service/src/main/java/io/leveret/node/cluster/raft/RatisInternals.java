@@ -63,8 +63,8 @@ final class RatisInternals {
     }
 
     /**
-     * Restarts the election timer, which a candidate loses while elections are paused. No public method does.
-     * Unnecessary once Ratis restarts that timer when elections resume.
+     * Turns a candidate into a follower, to restart the election timer that it lost while elections were paused. There
+     * is no public method for this. Unnecessary once Ratis restarts that timer when elections resume.
      */
     static void becomeFollower(RaftServer.Division division) {
         invoke(CHANGE_TO_FOLLOWER, division, division.getInfo().getCurrentTerm(), false, "is a voter");
@@ -81,8 +81,8 @@ final class RatisInternals {
     }
 
     /**
-     * The public setters skip the appender's lock, which makes it throw if it is building a request. Unnecessary once
-     * Ratis takes that lock in its setters.
+     * Sets a follower's next index under the appender's lock. The public setters skip the lock, so an appender that is
+     * building a request may throw. Unnecessary once Ratis takes that lock in its setters.
      */
     static void setNextIndex(LogAppender appender, long index) {
         invoke(UPDATE_NEXT_INDEX, appender, index);

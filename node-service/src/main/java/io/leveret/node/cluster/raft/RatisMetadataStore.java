@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Metadata store backed by Ratis. A single worker thread submits proposals, performs reads and monitors the group. The
- * image is updated on Ratis's apply thread. Listeners run and stages complete on that thread, so they must not block.
+ * metadata is updated on Ratis's apply thread. Listeners run and stages complete on that thread, so they must not
+ * block.
  *
  * <pre>
  * new --start()--> forming --(there is a leader, and this node has caught up)--> serving --close()--> closed
@@ -63,7 +64,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final ChangeProposer changeProposer;
     private final NodeClock clock;
     private final FaultHandler faultHandler;
-    /** Written only by the apply thread. */
+    /** The current metadata. Written only by the apply thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
     private volatile LogPosition definitionsVersion = new LogPosition(0, 0, -1);
@@ -151,7 +152,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         elections.onProcessExited(node);
     }
 
-    /** Enables an election as soon as the Raft leader misses the timeout. May be called from any thread. */
+    /** Enables early elections when the Raft leader stops responding. May be called from any thread. */
     public void enableLeaderSilenceDetection() {
         elections.enableSilenceDetection();
     }
@@ -169,7 +170,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
                 return stepWithRaft();
             }
         } catch (IllegalStateException e) {
-            // Ratis may close its log during a step.
+            // Ratis may have closed its log concurrently, which is handled below.
             if (!raft.isGroupClosed()) {
                 throw e;
             }
@@ -192,7 +193,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         maintenance.step(image, now);
         voterRemoval.step(raft, formation, image, hasMajority(), now);
         if (hasNewLeader.getAndSet(false)) {
-            // Requests sent to an unresponsive leader would take seconds to fail.
+            // Resend to the new leader now, because requests to the old one would take seconds to time out.
             proposer.resend(now);
             reads.resend(now);
             electionListeners.forEach(Runnable::run);
@@ -247,7 +248,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return false;
     }
 
-    /** Raises the cluster generation after a forced boot. Must come first, or lost ids could be reused. */
+    /** Records the new cluster generation after a forced boot. Must precede other commands, or ids could be reused. */
     private void raiseGeneration() {
         int generation = formation.generation();
         if (cluster().generation() >= generation) {
@@ -315,7 +316,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             definitionsVersion = position;
             publishImage(ClusterDelta.RELOAD, next);
             commits.onApplied(position);
-            // The first image is loaded during construction of this store.
+            // Skipped for the initial snapshot, which is loaded before this store has started.
             if (worker != null) {
                 proposer.onImageReloaded(next);
             }
@@ -348,8 +349,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Catches up to a committed command. The read barrier makes the Raft leader announce the commit to all followers.
-     * Definition changes use {@link #whenPropagated} instead.
+     * Applies a committed command locally without delay. Also issues a quorum read, which makes the Raft leader
+     * announce the commit to all followers. Definition changes skip that read, as they use {@link #whenPropagated}.
      */
     private void catchUp(ClusterCommand command, LogPosition position) {
         whenApplied(position);
@@ -373,7 +374,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return started.isDone() && !started.isCompletedExceptionally();
     }
 
-    /** Completes when this node has applied an entry that another node has. Fails without a majority. Thread-safe. */
+    /** Completes when this node has applied the given committed entry. Fails without a majority. Thread-safe. */
     public CompletionStage<?> whenApplied(LogPosition position) {
         return commits.whenApplied(position, clock.nanoTime());
     }
@@ -393,7 +394,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return result;
     }
 
-    /** Call once, before {@link #start}. Not a constructor argument, because it depends on this store. */
+    /** Sets how changes are propagated to other nodes. Call once, before {@link #start}. It depends on this store. */
     public void setPropagation(MetadataPropagation newPropagation) {
         propagation = newPropagation;
     }
@@ -424,7 +425,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         ownChangeListener = listener;
     }
 
-    /** Completes only when the change is visible on all nodes. Internal commands do not need this guarantee. */
+    /** Submits a change, and completes only when it is visible on all nodes. Internal commands do not wait for that. */
     @Override
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
         return changeProposer

@@ -19,7 +19,7 @@ public final class SecretRotation {
 
     private SecretRotation() {}
 
-    /** Does nothing if the data already matches the secret. The caller must hold the data directory lock. */
+    /** Migrates the data to the configured secret, if it differs. The caller must hold the data directory lock. */
     public static void rotate(MetadataSettings settings) throws IOException {
         MemberState state = settings.readState();
         if (state.log() != MemberState.LogState.FOREIGN || state.isResetting()) {

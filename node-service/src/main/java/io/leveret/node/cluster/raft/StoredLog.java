@@ -101,7 +101,7 @@ final class StoredLog {
         });
     }
 
-    /** Returns the image in the oldest retained snapshot, or the empty image. */
+    /** Returns the metadata in the oldest retained snapshot. It is empty if the snapshot is missing or corrupt. */
     static ClusterImage readOldestImage(Path groupDir) throws IOException {
         Optional<Path> file = list(groupDir.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)

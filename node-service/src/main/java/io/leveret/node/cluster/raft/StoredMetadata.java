@@ -45,9 +45,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         }
     }
 
-    /**
-     * Like {@link #read}, plus the oldest snapshot's queues, since a node that left its cluster has deleted its own.
-     */
+    /** Like {@link #read}, but adds the oldest snapshot's queues, because leaving a cluster deletes a node's queues. */
     public static StoredMetadata readIncludingDeleted(MetadataSettings settings) throws IOException {
         return read(settings).plus(of(StoredLog.readOldestImage(settings.logDirectory())));
     }

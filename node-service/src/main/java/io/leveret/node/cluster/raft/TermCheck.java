@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Verifies with a majority of the voters that no newer Raft term has started. Ratis skips that step of a linearizable
  * read if it has confirmed the same commit index before, so a deposed leader would serve stale state.
  *
- * <p>Called on the store's worker thread. Bound: one request in flight per voter, plus the checks that queue up during
- * one request timeout.
+ * <p>Called on the metadata worker thread. At most one request is in flight per voter. Further checks queue behind it
+ * until it completes or times out.
  */
 final class TermCheck {
-    /** A failed request replaces the connection, which is too expensive to repeat for every read. */
+    /** Backoff after a failed request. Each failure replaces the connection, which is too costly for every read. */
     private static final long BACKOFF_NANOS = Duration.ofMillis(250).toNanos();
 
     private final Function<RaftPeerId, CompletableFuture<RaftClientReply>> termRequest;
@@ -43,7 +43,7 @@ final class TermCheck {
 
     /**
      * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become
-     * impossible. The participants take part in the read itself, and need not be queried.
+     * impossible. {@code participants} are the voters that the Raft read itself involves, so they need not be queried.
      */
     CompletableFuture<@Nullable Void> verify(
             long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> participants, long now) {
@@ -78,7 +78,7 @@ final class TermCheck {
             this.id = id;
         }
 
-        /** Queries the peer after the previous request completes, unless the check is decided. Never fails. */
+        /** Queries the peer's term after its previous request completes, unless {@code check} is done. Never fails. */
         CompletableFuture<Boolean> confirmTerm(long term, CompletableFuture<?> check, long now) {
             lastRequest = lastRequest.thenCompose(previous -> {
                 Long deadline = backoffUntil;
@@ -94,7 +94,7 @@ final class TermCheck {
         }
     }
 
-    /** Releases before 1.2.0 respond without their term, which proves only that they are reachable. */
+    /** Checks the term in a response. Releases before 1.2.0 send no term, and their responses are accepted. */
     private static boolean isTermAtMost(@Nullable Message response, long term) {
         return response == null
                 || response.getContent().isEmpty()

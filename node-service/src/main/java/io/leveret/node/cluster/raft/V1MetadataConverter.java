@@ -22,16 +22,17 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Converts format 1 metadata to the current format. Terms, votes and entry indexes are preserved, so Raft still decides
- * which entries are committed. {@code V1MetadataRules} defines their meaning. It writes segments with the Ratis
- * implementation classes, until Ratis offers an API to rewrite a closed log. Not thread-safe.
+ * Converts the Raft log and snapshot from storage format 1 to the current format. Terms, votes and entry indexes are
+ * preserved, so Raft still decides which entries are committed. {@code V1MetadataRules} defines how old commands are
+ * applied. This class writes segments with the Ratis implementation classes, until Ratis offers an API to rewrite a
+ * closed log. Not thread-safe.
  */
 public final class V1MetadataConverter {
     private static final int PREALLOC_BYTES = 1 << 20;
 
     private V1MetadataConverter() {}
 
-    /** Whether a metadata directory is in format 1. Read-only. */
+    /** Whether a metadata directory is in storage format 1. Read-only. */
     public static boolean containsV1Metadata(Path dir) throws IOException {
         for (Path groupDir : MetadataDirectory.listGroups(dir)) {
             if (isV1Group(groupDir)) {
@@ -46,7 +47,7 @@ public final class V1MetadataConverter {
         if (snapshot != null) {
             return SnapshotCodec.isV1(Files.readAllBytes(snapshot));
         }
-        // Both formats have the same entry version, but since format 2 a node proposes PutAddress before NodeUp.
+        // Both formats use the same entry version, but newer logs have a PutAddress, which fails to decode here.
         List<ClusterCommand> commands = new ArrayList<>();
         try {
             StoredLog.forEachWithCommands(
@@ -59,7 +60,7 @@ public final class V1MetadataConverter {
                         command -> command instanceof ClusterCommand.Form || command instanceof ClusterCommand.NodeUp);
     }
 
-    /** Restores a Raft group that release 0.3.0 set aside because it mistook format 1 for corruption. */
+    /** Restores a Raft log that release 0.3.0 moved aside because it mistook storage format 1 for corruption. */
     public static void restoreSetAsideGroup(MetadataSettings settings) throws IOException {
         Path dir = settings.dir();
         if (MetadataDirectory.hasLog(dir)) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class VoterRemoval {
     private static final long RETRY_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** How long to wait for the reason after Ratis closes the group, since it reports a removal only later. */
+    /** Wait after Ratis closes the group before that is fatal, because it reports a removal only afterwards. */
     static final long REMOVAL_NOTICE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Grace period, in election timeouts, for a voter that is not in the metadata but may be about to register. */
@@ -65,12 +65,12 @@ public final class VoterRemoval {
         isResigning = true;
     }
 
-    /** Called on all nodes, so that any future Raft leader can remove the node's vote without a grace period. */
+    /** Called on every node when a member is removed, so any future Raft leader can drop that voter without delay. */
     void onNodeRemoved(NodeName node) {
         removedNodes.add(node);
     }
 
-    /** Called when this running node is removed from the cluster. A leaving node still needs its vote. */
+    /** Called when this node is removed from the metadata. Stops the node, unless it is leaving and must still vote. */
     void onSelfRemoved() {
         if (!isRemovalExpected) {
             onExcluded(REMOVED_MESSAGE);
@@ -84,7 +84,7 @@ public final class VoterRemoval {
         return waiter.future();
     }
 
-    /** Called on each step of the store's worker once Raft has stopped. Only a leaving node expects this. */
+    /** Called periodically once Ratis has closed the group. Stops the node, unless it is leaving or was removed. */
     void onRaftStopped(long now) {
         if (raftStoppedAt == null) {
             raftStoppedAt = now;
@@ -127,7 +127,7 @@ public final class VoterRemoval {
         if (now - nextAttempt < 0) {
             return;
         }
-        // A node that is still serving must not block here on unreachable peers, or it would pause too late.
+        // Query peers only if not serving clients: blocking here would delay noticing the loss of the majority.
         if (raft.leader() == null && (isRemovalExpected || !hasMajority)) {
             nextAttempt = now + RETRY_INTERVAL_NANOS;
             diagnoseMissingLeader(formation);
@@ -150,15 +150,15 @@ public final class VoterRemoval {
     }
 
     /**
-     * Removes at most one surplus voter. Voters that still respond are skipped: they are either leaving on their own,
-     * or have rejoined and will soon register.
+     * Removes at most one voter that is not a cluster member. Voters that still respond are skipped: they are either
+     * leaving on their own, or have rejoined and will soon register.
      */
     private void removeSurplusVoter(LocalRaftServer raft, ClusterImage image, long now) {
         for (RaftPeer peer : raft.currentVoters()) {
             RaftPeerId voter = peer.getId();
             NodeName node = new NodeName(voter.toString());
             boolean wasRemoved = removedNodes.contains(node);
-            // A new cluster records the addresses of all its founders in a single command.
+            // If no addresses are recorded yet, the cluster is still forming, and its voters are not yet members.
             boolean isSurplus = wasRemoved || !(image.addresses().isEmpty() || image.isMember(node));
             Duration timeout = settings.maxElectionTimeout().multipliedBy(wasRemoved ? 1 : UNREGISTERED_GRACE_TIMEOUTS);
             if (isSurplus && !voter.equals(raft.self()) && !raft.hasRecentResponseFrom(voter, timeout)) {

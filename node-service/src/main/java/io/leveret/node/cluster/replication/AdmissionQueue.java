@@ -14,21 +14,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the messages from origins to one leader, in order, until the {@link AdmissionScheduler} has capacity on every
- * node that a commit waits for. To the protocol this looks like a slow network. A queued publish is only a reference;
- * it is copied to the journal and the links when it is admitted.
+ * Holds back publishers' messages to one queue leader, in order, until the {@link AdmissionScheduler} has capacity on
+ * every node that a commit waits for. To the replication protocol this looks like a slow network. A queued publish is
+ * only a reference; it is copied to the journal and the links when it is admitted.
  *
- * <p>Owned by the queue's executor. Bound: twice the publishers' windows, because publishers send more after their
- * deadline expires.
+ * <p>Owned by the queue's executor. Holds at most twice the publishers' limits on unconfirmed messages, because
+ * publishers send more after a publish has timed out.
  */
 final class AdmissionQueue {
     /** Maximum bytes requested from the scheduler at a time, unless a single message is larger. */
     private static final long QUANTUM_BYTES = 128 << 10;
 
-    /** Memory overhead of an event, excluding its message. */
+    /** Memory overhead of a publish event in the replication log, excluding its message. */
     private static final int EVENT_BYTES = 256;
 
-    /** A node that commits wait for. */
+    /** A node that must store a publish before it is committed, and the bytes in flight to that node. */
     private static final class Target {
         final int node;
         final AdmissionScheduler.Window window;
@@ -51,14 +51,14 @@ final class AdmissionQueue {
     private final Consumer<OriginMessage.ToLeader> leader;
     private final BooleanSupplier isThrottled;
 
-    /** Messages from origins, and tasks that must run after them. */
+    /** Waiting messages from publishers, and tasks that must run after them. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(0);
 
     private List<Target> targets = List.of();
     private List<AdmissionScheduler.Window> windows = List.of();
     private AdmissionScheduler.@Nullable Request request;
 
-    /** Bytes admitted in the current batch. */
+    /** Bytes admitted since the last {@link #endOfBatch}. */
     private long batchBytes;
 
     private boolean hasPersistent;
@@ -66,7 +66,7 @@ final class AdmissionQueue {
     /** Largest number of bytes in flight to any target at the end of the last batch. */
     private long inFlightBytes;
 
-    /** Number of entries that have been waiting since {@link #markedAtNanos} or longer. */
+    /** Number of entries at the head of the queue that have been waiting since {@link #markedAtNanos} or longer. */
     private int markedCount;
 
     private long markedAtNanos;
@@ -270,8 +270,8 @@ final class AdmissionQueue {
     }
 
     /**
-     * Applies the mirror deadline to a node whose full window blocks this queue. Otherwise the deadline of each group
-     * of queues would only start after the previous group had timed out.
+     * Proposes to remove a node from the in-sync set if it blocks this queue's publishes and stores nothing for the
+     * mirror timeout. Otherwise the queues that wait for a stuck node would time out one group after another.
      */
     private void checkProgress(Target target, long nowNanos) {
         long bytesStored = request == null ? -1 : scheduler.storedBytesIfContended(target.window);
@@ -284,8 +284,8 @@ final class AdmissionQueue {
     }
 
     /**
-     * Nacks the publishes that are past their deadline. Their origins have already nacked them and are sending more.
-     * Dead letters have no deadline, so they stay queued.
+     * Rejects the queued publishes that have timed out. The publishers' nodes have already nacked them and are sending
+     * more. Dead letters have no deadline, so they stay queued.
      */
     private void shedExpired() {
         while (markedCount > 0 && !isDeadLetter(waiting.element())) {
@@ -312,7 +312,7 @@ final class AdmissionQueue {
         return isShedding;
     }
 
-    /** Releases all capacity. Origins resend the queued messages to the next leader. Idempotent. */
+    /** Releases all reserved capacity. The publishers' nodes resend queued messages to the next leader. Idempotent. */
     void close() {
         sealBatch();
         replaceTargets(List.of());

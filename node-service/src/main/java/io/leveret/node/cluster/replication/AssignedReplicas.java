@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens, configures and closes the replicas that the metadata assigns to this node, and passes each replica its
- * placement. Closing a replica deletes it, so callers must only pass images for which
+ * placement. Closing a replica deletes it, so callers must only pass metadata images for which
  * {@link ReplicaRetentionPolicy#mayDeleteUnassigned} is true. Owned by the executor that applies the metadata in log
  * order.
  */
@@ -56,8 +56,8 @@ final class AssignedReplicas {
     }
 
     /**
-     * Opens this node's replicas, and deletes recovered ones that the metadata has removed since the retention check.
-     * {@code recoveredState} is keyed by generation.
+     * Opens this node's replicas at startup, and deletes recovered ones that the metadata no longer assigns to it.
+     * {@code recoveredState} is keyed by replica generation.
      */
     void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
         recovered.putAll(recoveredState);
@@ -69,7 +69,7 @@ final class AssignedReplicas {
     }
 
     void apply(ClusterDelta delta, ClusterImage image) {
-        // Roles come first, so that a new leader never serves clients in a vhost that has become passive.
+        // Apply active/passive roles first, so that a new leader never serves clients in a passive vhost.
         if (delta.isReload() || delta.definitions().hasParameters()) {
             configureRoles(image);
         }
@@ -80,7 +80,7 @@ final class AssignedReplicas {
         ReplicaSetFactory factory = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
-            // Every leader needs the boots of all nodes, because publishes from an earlier boot are never resent.
+            // Update all queues: leaders track node restarts, after which a node's old publishes are never resent.
             applyAllPlacements(factory, image);
         } else {
             for (ClusterDelta.PlacementChange change : delta.placements()) {

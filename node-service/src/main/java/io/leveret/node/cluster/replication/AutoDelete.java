@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when to delete an auto-delete queue. The queue is deleted when its last consumer leaves, unless that consumer
- * may reconnect or a live node may have another one. Only a serving queue is deleted. A new leader has no record of
- * earlier consumers, so it waits until a consumer leaves. Owned by the queue's executor.
+ * may reconnect or a live node may have another one. A queue is deleted only while its vhost serves clients. A new
+ * leader has no record of earlier consumers, so it waits until a consumer leaves. Owned by the queue's executor.
  */
 final class AutoDelete {
-    /** How long to wait for a lost consumer. A link between live nodes normally reopens much faster. */
+    /** How long to wait for a disconnected consumer to return. Live nodes normally reconnect much faster. */
     static final long RECONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Operations provided by the queue's leader. Called on the queue's executor. */
@@ -35,7 +35,7 @@ final class AutoDelete {
     /** Whether every consumer has a session with this leader, so that no other node needs to be queried. */
     private boolean seesAllConsumers;
 
-    /** Whether the queue had consumers, in this cluster or the paired one, that may reconnect. */
+    /** Whether the queue's consumers may still reconnect, including those it had in the formerly active cluster. */
     private boolean isAwaitingConsumers;
 
     private boolean isDecisionPending;
@@ -79,7 +79,7 @@ final class AutoDelete {
         }
     }
 
-    /** Called when the vhost's role may have changed. */
+    /** Called when the vhost may have switched between active and passive. */
     void configure(QueueMode newMode) {
         if (newMode != mode) {
             mode = newMode;
@@ -90,14 +90,14 @@ final class AutoDelete {
         }
     }
 
-    /** Returns whether the usage query after the last consumer is pending. Declarations must wait for it. */
+    /** Whether the last consumer has left and other nodes are being checked for more. Declarations must wait. */
     boolean isDecisionPending() {
         return isDecisionPending;
     }
 
     /**
-     * Called when a client declares the queue. Cancels an overdue deletion: without the delay, the declaration would
-     * have created a new queue, which is kept until it has had a consumer.
+     * Called when a client declares the queue. Cancels a deletion that an unresponsive node has delayed, because
+     * otherwise the declaration would have created a new queue, which is kept until it has had a consumer.
      */
     void onDeclared() {
         if (isDeletionOverdue) {
@@ -111,7 +111,7 @@ final class AutoDelete {
         return isAwaitingConsumers || host.hasConsumers();
     }
 
-    /** Records the active cluster's result of {@link #isInUse}. */
+    /** In a passive cluster, records whether the queue is {@linkplain #isInUse in use} in the active cluster. */
     void setInUseRemotely(boolean isInUse) {
         if (mode == QueueMode.PASSIVE) {
             isAwaitingConsumers = isInUse;

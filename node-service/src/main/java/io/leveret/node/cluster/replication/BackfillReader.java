@@ -14,17 +14,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the messages that a mirror lacks, under a permit from the {@link SyncScheduler}. A waiting read keeps only its
- * size, and the messages are selected again once it is granted, so that thousands of waiting queues do not each hold a
- * batch of entries. Owned by the queue's executor.
+ * Reads the messages that a mirror lacks, under a permit from the {@link SyncScheduler}. While it waits, a read retains
+ * only its size, and selects its messages again once it has the permit, so that thousands of waiting queues do not each
+ * hold a batch of entries. Owned by the queue's executor.
  */
 final class BackfillReader {
     private final ReplicaComponents replica;
 
-    /** Waiting permits by node. Cancelled on close, so that a deleted queue is not retained during an alarm. */
+    /** Permit requests by mirror node. Cancelled on close, so that they do not retain a deleted queue in memory. */
     private final Map<Integer, SyncScheduler.Permit> pendingPermits = new HashMap<>();
 
-    /** Non-null while the core selects the messages for a granted read. */
+    /** The permit that was just granted. Non-null only while {@link LeaderCore} selects the messages to read. */
     private SyncScheduler.@Nullable Permit grantedPermit;
 
     private boolean isClosed;
@@ -38,7 +38,7 @@ final class BackfillReader {
         SyncScheduler.Permit permit = grantedPermit;
         PeerLink link = replica.links().link(session.node());
         if (link == null || !link.isOpen()) {
-            return; // the session ends with its link
+            return; // the mirror's session ends when the link closes
         }
         if (permit != null && bytes <= permit.bytes()) {
             read(replica, messages, permit, copies -> {
@@ -48,7 +48,7 @@ final class BackfillReader {
             });
             grantedPermit = null;
         } else {
-            // Consumers may change the selection while we wait. The margin keeps the permit large enough.
+            // Reserve extra, because consumers may change which messages are selected before the permit is granted.
             long reservedBytes = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
             SyncScheduler scheduler = replica.context().syncScheduler;
             SyncScheduler.Permit previous = pendingPermits.put(

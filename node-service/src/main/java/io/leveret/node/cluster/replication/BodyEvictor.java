@@ -11,7 +11,7 @@ import io.leveret.node.broker.queue.core.ResidentBodies;
  */
 final class BodyEvictor {
     private static final long MAX_PAGE_OUT_BYTES = 1 << 20;
-    /** If one batch pages out this many bytes, paging is considered to be falling behind. */
+    /** If one eviction pass writes this many bytes to disk, paging is considered to be falling behind. */
     private static final long BACKLOG_THRESHOLD_BYTES = 256 << 10;
 
     private final ReplicaComponents replica;
@@ -35,7 +35,7 @@ final class BodyEvictor {
     }
 
     /**
-     * Evicts bodies at the end of a batch if the replica is over budget. Returns true, and schedules another batch, if
+     * Evicts message bodies if the replica is over its memory budget. Returns true, and schedules another pass, if
      * transient messages arrive faster than they are paged out. Their confirms must then be delayed, because nothing
      * else throttles their publishers.
      */
@@ -83,7 +83,7 @@ final class BodyEvictor {
         replica.endOfBatchTask().schedule();
     }
 
-    /** Returns whether this replica's share may shrink when other queues grow. */
+    /** Whether this replica holds enough bodies in memory that it may have to evict some when other queues grow. */
     boolean isLarge() {
         return bodies.isLarge();
     }

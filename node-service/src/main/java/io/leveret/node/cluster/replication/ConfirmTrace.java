@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Traces the next message of a queue from its acceptance by the leader to its confirm. Progress is checked at the end
- * of each batch, which is also when the leader processes acks. Owned by the queue's executor.
+ * of each event loop batch, which is also when the leader processes acks. Owned by the queue's executor.
  */
 final class ConfirmTrace {
     /** Total time allowed for a message to arrive and be confirmed. A remote caller waits slightly longer. */

@@ -26,20 +26,20 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * A restarting replica may have the message on its disk, so the search is retried until it is back. The search times
- * out eventually, because it blocks the messages behind this one. Owned by the queue's executor. Bound: the messages of
- * the reads in progress.
+ * out eventually, because it blocks the messages behind this one. Owned by the queue's executor. Tracks only the
+ * messages that are currently being read for delivery.
  */
 final class CorruptBodyRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptBodyRepairer.class);
     private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Long enough for a node to restart and recover its journal. */
+    /** How long to search other replicas for a message. Long enough for a node to restart and recover its journal. */
     private static final long SEARCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
     private final ReplicaOutput output;
     private final Set<MessageId> idsInRepair = new HashSet<>();
-    /** Time of the first request for each message. The preceding wait for memory does not count. */
+    /** When each message was first requested from other replicas. The timeout excludes the prior wait for memory. */
     private final Map<MessageId, Long> firstRequestNanos = new HashMap<>();
 
     private boolean isClosed;
@@ -59,7 +59,7 @@ final class CorruptBodyRepairer {
         }
     }
 
-    /** Reserves memory for the response before sending the request, which also bounds the peers' reads. */
+    /** Requests a message from the other replicas, after reserving memory for it. That also limits their reads. */
     private void fetch(MessageId id) {
         LiveMessage entry = replica.state().queue().live().get(id);
         MessagePool.Share memory = replica.context().deliveryMemory().pool().share(MessagePool.Use.JOBS);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The local replicas that were found to be missing records at startup.
  *
- * @param reasons a description of each replica's corruption, by generation
+ * @param reasons a description of each replica's corruption, by replica generation
  * @param affectsAllReplicas whether some lost records could not be attributed to a specific replica
  */
 record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
@@ -34,7 +34,7 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                 .toList();
     }
 
-    /** Only durable queues matter, because nothing in the others survives a restart. */
+    /** Whether the queue is durable. Corruption is irrelevant for other queues, which lose everything on restart. */
     private static boolean isDurable(ClusterImage image, QueuePlacement placement) {
         QueueDefinition definition = image.definitions().queue(placement.queue());
         return definition != null && definition.isDurable();

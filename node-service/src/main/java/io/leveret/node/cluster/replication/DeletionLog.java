@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Logs queues and exchanges that are deleted implicitly. Deletions caused by a node's departure are logged on every
  * running node, and later follow-up deletions on the queue's leader. The log encoder replaces control characters in
- * names. Thread-safe. Bound: one line per command, with up to {@link #MAX_NAMES} queues and as many exchanges.
+ * names. Thread-safe. Logs at most one line per metadata command, naming up to {@link #MAX_NAMES} queues and as many
+ * exchanges.
  */
 final class DeletionLog implements MetadataListener {
     static final int MAX_NAMES = 20;
@@ -37,7 +38,7 @@ final class DeletionLog implements MetadataListener {
     private final NodeName self;
     private final long boot;
     private final Consumer<String> log;
-    /** Causes of the proposed deletions, by incarnation. */
+    /** Causes of the deletions that local leaders have proposed, by queue incarnation. */
     private final Map<Long, Cause> expected = new ConcurrentHashMap<>();
 
     DeletionLog(NodeName self, long boot, Consumer<String> log) {
@@ -50,7 +51,7 @@ final class DeletionLog implements MetadataListener {
         expected.put(incarnation, cause);
     }
 
-    /** Must be called when the leadership ends. */
+    /** Discards the expected deletion of a queue. Must be called when this node stops leading it. */
     void cancel(long incarnation) {
         expected.remove(incarnation);
     }
@@ -79,7 +80,7 @@ final class DeletionLog implements MetadataListener {
         }
     }
 
-    /** Returns whether the entry predates this boot, and is only being replayed at startup. */
+    /** Whether the metadata change predates this process, and is only being replayed from the log at startup. */
     private boolean isReplay(ClusterImage image) {
         ClusterNode localNode = image.node(self);
         return localNode == null || localNode.boot() != boot;

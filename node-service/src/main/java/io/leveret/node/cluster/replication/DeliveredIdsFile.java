@@ -28,14 +28,14 @@ import org.slf4j.LoggerFactory;
  * startup:  the file is read and deleted -> queues start delivering
  * </pre>
  *
- * <p>After a crash there is no file, and every message is treated as delivered. Thread-safe. Bound: the same as for a
- * planned move.
+ * <p>After a crash there is no file, and every message is treated as delivered. Thread-safe. Each queue's entry is
+ * limited by {@link PlannedMove#limitRanges}.
  */
 public final class DeliveredIdsFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveredIdsFile.class);
     private static final String FILE_NAME = "delivered";
     private static final int VERSION = 1;
-    /** A restart takes two epochs: one without a leader, and the new one. More means that another node has led. */
+    /** A restart advances a queue's leader epoch by two. A larger gap means that another node has led the queue. */
     private static final int MAX_EPOCH_GAP = 2;
 
     /** Entries written by the last shutdown, by replica generation. */
@@ -110,7 +110,7 @@ public final class DeliveredIdsFile {
         recorded.put(generation, new DeliveryRecord(epoch, PlannedMove.limitRanges(delivered)));
     }
 
-    /** Returns whether the replica's deliveries were recorded, after which it must not deliver any more. */
+    /** Whether shutdown has recorded the replica's delivered ids. From then on the replica must not deliver. */
     boolean isRecorded(long generation) {
         return recorded.containsKey(generation);
     }

@@ -43,7 +43,7 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
         }
     }
 
-    /** A node that has just started may have a link before the cluster has marked it as up. */
+    /** Whether the linked process is down, replaced or removed. False if it is too new to be in the metadata. */
     private static boolean hasLeft(@Nullable ClusterNode node, PeerLink link) {
         return node == null || node.boot() > link.peerBoot() || (node.boot() == link.peerBoot() && !node.isLive());
     }

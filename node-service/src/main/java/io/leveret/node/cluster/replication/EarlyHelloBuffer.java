@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers Hellos from mirrors that apply a new queue's metadata before its leader does. Otherwise the first confirm
- * would be delayed until the mirrors retry. Thread-safe. Bound: one small Hello per peer for each of the last
- * {@link #MAX_QUEUES} queues.
+ * Buffers session requests (Hellos) from mirrors that apply a new queue's metadata before its leader does. Otherwise
+ * the first confirm would be delayed until the mirrors retry. Thread-safe. Holds at most one small Hello per peer for
+ * each of the last {@link #MAX_QUEUES} queues.
  */
 final class EarlyHelloBuffer {
     /** Largest frame that is buffered. The mirror of a new queue has no state, so its Hello is small. */
@@ -28,7 +28,7 @@ final class EarlyHelloBuffer {
         this.replicas = replicas;
     }
 
-    /** Buffers the Hello, unless the replica is ready by now. In that case, returns it for the caller to deliver to. */
+    /** Buffers a mirror's Hello and returns null. If the target replica is ready by now, returns that instead. */
     synchronized @Nullable LocalReplica bufferUnlessReady(
             long incarnation, PeerLink link, int node, ReplicaMessage.Hello hello) {
         LocalReplica replica = replicas.find(incarnation);
@@ -44,7 +44,7 @@ final class EarlyHelloBuffer {
         return null;
     }
 
-    /** Delivers the buffered Hellos. Called on the replica's executor after its first placement. */
+    /** Passes the buffered Hellos to a replica. Called on its executor once it has received its placement. */
     void deliverTo(LocalReplica replica) {
         for (BufferedHello hello : drain(replica.incarnation())) {
             // The link may have closed before the replica existed and could be notified.

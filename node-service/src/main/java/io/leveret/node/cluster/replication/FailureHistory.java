@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the failures of local replicas and the backoff after each. The backoff doubles, so that a failure that recurs
- * immediately costs little. Thread-safe. Bound: one entry per queue that has failed in the last hour.
+ * immediately costs little. Thread-safe. Holds one entry per queue that has failed in the last hour.
  */
 final class FailureHistory {
     /** With the default initial backoff of one second, the longest backoff is about four minutes. */
     private static final int MAX_DOUBLINGS = 8;
-    /** Must exceed the longest backoff, or a failure would never count as repeated. */
+    /** How long a failure is retained. Must exceed the longest backoff, or none would count as repeated. */
     private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /**

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 
 /**
  * Logs the mirrors that are removed from in-sync sets. When a node is partitioned, all its mirrors drop out together,
- * so the output is aggregated into one line per node and second. Owned by one executor. Bound: {@link #MAX_NAMES} names
- * per node.
+ * so the output is aggregated into one line per node and second. Owned by one executor. Retains at most
+ * {@link #MAX_NAMES} queue names per node.
  */
 final class InSyncShrinkLogger {
     static final int MAX_NAMES = 10;

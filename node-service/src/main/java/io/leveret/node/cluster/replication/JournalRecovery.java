@@ -37,7 +37,7 @@ final class JournalRecovery implements RecoveryVisitor {
     private final Set<Long> streamsWithoutCheckpoint = new HashSet<>();
     private final Map<Long, Long> incarnations = new HashMap<>();
 
-    /** Completes the recovery. Returns the replicas by stream id, which is their generation. */
+    /** Completes the recovery. Returns the replica states by journal stream id, which is the replica's generation. */
     Map<Long, ReplicaState> finish() {
         Map<Long, ReplicaState> states = new HashMap<>();
         streams.forEach((streamId, stream) -> {
@@ -52,7 +52,7 @@ final class JournalRecovery implements RecoveryVisitor {
         return states;
     }
 
-    /** Returns a description of each corrupt replica, by generation. */
+    /** Returns a description of each corrupt replica, by replica generation. */
     Map<Long, String> corruptStreams() {
         return corruptStreams;
     }
@@ -139,7 +139,7 @@ final class JournalRecovery implements RecoveryVisitor {
         }
     }
 
-    /** Fails on an unknown format with a valid checksum, since a repair would discard another release's data. */
+    /** Throws if a record is intact but in an unknown format, as a repair would discard another release's data. */
     private static void failIfUnknownFormat(RuntimeException failure) {
         try {
             FormatVersionCheck.throwIfUnknownFormat("the journal", failure);

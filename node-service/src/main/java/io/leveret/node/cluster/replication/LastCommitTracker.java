@@ -3,7 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.broker.message.MessageId;
 import java.time.Duration;
 
-/** Tracks when a leader last committed. Sampled on each tick, so commits need not read the clock. Deterministic. */
+/** Tracks when a queue leader last committed. Sampled by a timer, so commits need not read the clock. Deterministic. */
 final class LastCommitTracker {
     private MessageId lastCommitted = MessageId.ZERO;
     private long committedAtNanos;
@@ -20,7 +20,7 @@ final class LastCommitTracker {
             lastCommitted = committed;
             committedAtNanos = nowNanos;
         }
-        // An idle leader is sampled rarely, so the time before this sample does not count as a stall.
+        // A stall counts only from the first sample with uncommitted events, as an idle leader is sampled rarely.
         if (!hasUncommitted || !hadUncommitted) {
             idleAtNanos = nowNanos;
         }
@@ -31,7 +31,7 @@ final class LastCommitTracker {
         return Duration.ofNanos(nowNanos - committedAtNanos);
     }
 
-    /** Returns how long events have been waiting without any commit. */
+    /** Returns how long uncommitted events have been waiting without the commit point advancing. */
     Duration stallTime(long nowNanos) {
         return Duration.ofNanos(Math.min(nowNanos - committedAtNanos, nowNanos - idleAtNanos));
     }

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the {@link LeaderCore} and {@link QueueLeader} of one leadership. Decides when they accept publishes and
- * deliver, from the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a majority. Deterministic;
- * owned by the queue's executor.
+ * Drives the {@link LeaderCore} and {@link QueueLeader} while this node leads a queue. Decides when they accept
+ * publishes and deliver, based on the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a majority.
+ * Deterministic; owned by the queue's executor.
  */
 public final class LeaderDriver {
     private final LeaderCore core;
@@ -25,15 +25,15 @@ public final class LeaderDriver {
     private final PlannedMove plannedMove;
     private final BooleanSupplier isDeliveryStopped;
 
-    /** Created on the first request from a replication link. */
+    /** Serves a passive cluster's requests to copy this queue. Created on the first request. */
     private @Nullable QueueCopyHandler copyHandler;
 
     private QueueMode mode;
     private boolean isPaused;
 
     /**
-     * @param isDeliveryStopped whether shutdown has recorded the delivered ids; call {@link #updateServingState} when
-     *     it changes
+     * @param isDeliveryStopped whether deliveries have stopped for a node shutdown; call {@link #updateServingState}
+     *     when it changes
      */
     public LeaderDriver(
             LeaderCore core,
@@ -65,7 +65,7 @@ public final class LeaderDriver {
         return mode;
     }
 
-    /** Called when the vhost's role may have changed. */
+    /** Called when the vhost may have switched between active and passive. */
     public void configure(QueueMode newMode) {
         if (mode != newMode) {
             mode = newMode;
@@ -90,8 +90,8 @@ public final class LeaderDriver {
     }
 
     /**
-     * Handles an origin's message. A passive queue makes the origin retry, because a nack would drop the dead letters
-     * of a source queue that has applied the vhost's promotion before this one.
+     * Handles a message from a publisher's node. A queue in a passive vhost has the sender retry. A nack would lose the
+     * dead letters from a queue that has already applied the vhost's promotion to active.
      */
     public void onOriginMessage(OriginMessage.ToLeader message) {
         if (mode == QueueMode.PASSIVE) {

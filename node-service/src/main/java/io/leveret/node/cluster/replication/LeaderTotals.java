@@ -44,12 +44,12 @@ public final class LeaderTotals {
         return deadLettersConfirmed.sum();
     }
 
-    /** Returns the number of messages merged back from abandoned replicas. */
+    /** Returns the number of messages that a failover had left behind, and that were merged back from old replicas. */
     public long merged() {
         return merged.sum();
     }
 
-    /** Returns how often this node has evicted the mirrors on the given node. */
+    /** Returns how often this node has removed the given node's mirrors from the in-sync sets for lagging. */
     public long evictions(NodeName node) {
         return evictions.getOrDefault(node, 0L);
     }

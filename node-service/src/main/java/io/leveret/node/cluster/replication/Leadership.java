@@ -52,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader role of a local replica during one epoch. Connects a {@link LeaderDriver} to the journal, the links and
- * the metadata. Metadata changes start and end it. Owned by the queue's executor.
+ * The leader role of a local replica during one epoch. Connects a {@link LeaderDriver} to the journal, the peer links
+ * and the cluster metadata. Created and closed when the queue's leader changes. Owned by the queue's executor.
  */
 public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
@@ -81,7 +81,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final CoalescingTimer.Task delayedFlush;
     private final CoalescingTimer.Task lagCheck;
 
-    /** Whether this batch has an event that a client may be waiting for. Acks only count inside a transaction. */
+    /** Whether a client may be waiting for an event of this batch. Consumer acks only set this in a transaction. */
     private boolean needsImmediateFlush;
 
     private @Nullable ConfirmTrace trace;
@@ -136,7 +136,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.admission = new AdmissionQueue(
                 replica, core, driver::onOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
-        // Only a queue's first epoch is already open when its leader starts.
+        // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
         this.autoDelete = new AutoDelete(
                 replica.executor(),
                 policy.mode(),
@@ -238,7 +238,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 }));
     }
 
-    /** Called at the end of each batch. Commits, responds to origins, and sends the batch's events to the mirrors. */
+    /** Ends a batch of work: commits events, responds to publishers, and sends the new events to the mirrors. */
     void endOfBatch() {
         admission.endOfBatch();
         driver.endOfBatch();
@@ -291,7 +291,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         sampleCommits(nowNanos);
     }
 
-    /** Returns whether no timeout is pending. */
+    /** Returns whether this leader has no timeout pending, and therefore needs no regular ticks. */
     boolean isIdle() {
         return core.isIdle() && admission.isEmpty() && !plannedMove().isInProgress();
     }
@@ -302,12 +302,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Called when the link to another replica closes. */
     void onDisconnected(int node) {
-        streams.flush(core); // buffered events must not count towards the next session
+        streams.flush(core); // first, or buffered events would be charged to the node's next session
         windows.remove(node);
         core.onDisconnected(node);
     }
 
-    /** Traces the next message. Concurrent callers share the same trace. */
+    /** Traces the next published message until it is confirmed. Concurrent callers share the same trace. */
     CompletionStage<MessageTrace> traceNext() {
         if (trace != null) {
             return trace.result();
@@ -408,7 +408,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Ends the leadership and cancels the consumers, because the replica has failed and no other can lead. */
     void cancelAndClose() {
-        admission.close(); // first, because the failed queue may throw, and other queues share the windows
+        admission.close(); // first, because the next call may throw, and other queues share the send windows
         queue.cancelAndClose(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
         close();
     }
@@ -418,7 +418,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return deleter.isDeleting() || autoDelete.isDecisionPending();
     }
 
-    /** Closes a consumer whose link has closed. An auto-delete queue waits, as the consumer may reconnect shortly. */
+    /** Closes a consumer whose peer link has closed. Delays auto-deletion, as the consumer may reconnect shortly. */
     public void closeLostConsumer(LeaderSubscription consumer) {
         autoDelete.onConsumerLost();
         isConsumerLost = true;
@@ -475,7 +475,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
-        // A returning mirror may lack more events than fit into its window. Skip encoding the rest.
+        // A reconnected mirror may lack more events than fit into its send window. Do not encode the excess.
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
             streams.add(event, disk.encodedHead(event), sessions, core);
         }

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  *    └────── queue deleted · replica removed or replaced ──────► CLOSED, its journal stream is dropped
  * </pre>
  *
- * This class receives metadata, messages from peers and origins, journal notifications and ticks. It forwards them to
- * {@link Leadership} or {@link Mirroring}, and runs the end-of-batch work once per batch. A replica is owned by the
- * same executor for its whole lifetime.
+ * This class receives metadata, messages from other replicas and from publishers' nodes, journal notifications and
+ * ticks. It forwards them to {@link Leadership} or {@link Mirroring}, and runs the end-of-batch work once per batch. A
+ * replica is owned by the same executor for its whole lifetime.
  */
 public final class LocalReplica implements ReplicaLoop.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
@@ -40,7 +40,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private final SuccessorSelector successorSelector;
     private final ReplicaRebuild rebuild;
 
-    /** Replaced after a failure. Other threads may see the old instance, which has the same name and ids. */
+    /** Replaced after a failure. Other threads may read a stale instance, but its queue name and ids are the same. */
     private ReplicaComponents components;
 
     private final PendingHellos pendingHellos = new PendingHellos();
@@ -152,7 +152,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return isLeading;
     }
 
-    /** Returns whether a placement has arrived, before which other replicas' messages are ignored. Thread-safe. */
+    /** Returns whether the queue's placement is known. Until then, peer messages are ignored. Thread-safe. */
     boolean hasPlacement() {
         return hasPlacement;
     }
@@ -300,9 +300,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return successorSelector.isStopping();
     }
 
-    // ---- origins and peers
+    // ---- messages from publishers and other replicas
 
-    /** Handles a message from a local or remote origin. */
+    /** Handles a request from a publishing channel on this or another node. */
     public void onOriginMessage(OriginMessage.ToLeader message) {
         Leadership current = leadership;
         if (rebuild.unavailableReason() != null) {
@@ -324,7 +324,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Runs a basic.get, after earlier publishes only if they could change its result. Call on the executor. */
+    /** Runs a basic.get. It waits for pending publishes only if they could change its result. Call on the executor. */
     public void runGet(Runnable task) {
         if (hasWaitingPublishes() && isHeadStable()) {
             task.run();
@@ -333,7 +333,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Returns whether a message is ready, and no later publish can overtake or drop it. */
+    /** Returns whether the queue has a ready message at its head that no later publish can overtake or drop. */
     private boolean isHeadStable() {
         return leadership != null
                 && policy.queue().maxPriority() == 0
@@ -341,7 +341,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 && leadership.queue().counts().ready() > 0;
     }
 
-    /** Must be called on the executor. */
+    /** Returns whether publishes are waiting in the leader's {@link AdmissionQueue}. Call on the executor. */
     public boolean hasWaitingPublishes() {
         return leadership != null && !leadership.admissionQueue().isEmpty();
     }
@@ -528,7 +528,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         rebuild.recoverState(components.executor(), state().isDurable(), this::onRecovered);
     }
 
-    /** Installs the state recovered from the journal. The failed task may have left the old one inconsistent. */
+    /** Switches to the state recovered from the journal, since the failed task may have corrupted the old state. */
     private void onRecovered(ReplicaState state) {
         if (isClosed) {
             return;

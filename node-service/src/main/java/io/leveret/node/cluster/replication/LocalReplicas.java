@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the replicas of this node from startup to shutdown. The node leads, mirrors and serves nothing until it has
- * applied its own NodeUp. See docs/internals/replication.md, "A node starts, stops or loses the majority".
+ * Manages the replicas of this node from startup to shutdown. No replica is opened until the node has applied the
+ * NodeUp command that marks it as up. See docs/internals/replication.md, "A node starts, stops or loses the majority".
  *
  * <pre>
  * new ── recover ── apply retention ── start ───► NodeUp proposed ── applied locally ──► serving
@@ -71,9 +71,9 @@ public final class LocalReplicas {
     private final NodeUpProposer nodeUpProposer;
     private final PlannedMoveRequests moveRequests;
     private final CompletableFuture<Void> servingFuture = new CompletableFuture<>();
-    /** Non-null from {@link #recover} until the replicas are open. */
+    /** The replicas found in the journal. Non-null from {@link #recover} until they are opened. */
     private @Nullable StoredReplicas storedReplicas;
-    /** Set by {@link #applyRetention}. */
+    /** The replica state to report to the cluster at startup. Null until {@link #applyRetention} has run. */
     private @Nullable StartupReplicaReport startupReport;
 
     private boolean isServing;
@@ -106,7 +106,7 @@ public final class LocalReplicas {
         transport.addListener(service);
         journal.addDurableListener(position -> loops.forEach(ReplicaLoop::onDurable));
         store.addListener(
-                context.deletionLog); // first, because a deletion closes the leadership that recorded its cause
+                context.deletionLog); // add first, as the next listener discards the recorded cause of a deletion
         store.addListener(this::onMetadataChanged);
         store.addMajorityListener(new LeaderPauser());
         DepartedNodeDisconnector.register(store, transport);
@@ -153,12 +153,12 @@ public final class LocalReplicas {
         return new ReplicaRetentionPolicy(image, store.localNode(), store.storeId());
     }
 
-    /** Returns the message counts from {@link #recover}. */
+    /** Returns the number of messages that {@link #recover} found in each replica. */
     public RecoveredMessageCounts recoveredCounts() {
         return context.recoveredCounts;
     }
 
-    /** Proposes NodeUp. The stage completes when this node has applied it and is serving. */
+    /** Proposes to mark this node as up. The stage completes once that change is applied and the node is serving. */
     public CompletionStage<Void> start() {
         StartupReplicaReport report = Objects.requireNonNull(startupReport, "the replicas are not sorted out");
         executor.execute(() -> {
@@ -180,16 +180,16 @@ public final class LocalReplicas {
     }
 
     /**
-     * Sets the sink for the responses of local leaders. Must be called once, before {@link #start}. The sink is the
-     * queue directory, which depends on this object and is therefore created later.
+     * Sets the sink through which local leaders respond to publishers. Must be called once, before {@link #start}. Not
+     * a constructor argument, because the sink ({@code QueueDirectory}) itself depends on this object.
      */
     public void setOriginSink(OriginSink sink) {
         context.setOriginSink(sink);
     }
 
     /**
-     * Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. The dead-letter
-     * publisher depends on the queue directory, which is created after this object.
+     * Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. Not a constructor
+     * argument, because the sinks need the {@code QueueDirectory}, which is created after this object.
      */
     public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
         context.setDeadLetterSinkFactory(factory);
@@ -229,7 +229,7 @@ public final class LocalReplicas {
         context.syncScheduler.setBackfillPaused(isPaused);
     }
 
-    /** Returns whether the body may be sent once per link for all its queues. May be called from any thread. */
+    /** Returns whether a peer link may send the message's body once for all its target queues. Thread-safe. */
     public boolean mayShareBody(Message message) {
         return context.mayShareBody(message);
     }
@@ -281,7 +281,7 @@ public final class LocalReplicas {
         context.lossTracker.recordStartupLosses(corrupt.descriptions(image, store.localNode()));
         assigned.open(recovered.states(), image);
         nodeUpProposer.setReport(StartupReplicaReport.EMPTY);
-        // The first reclaim rewrites the manifest. If it ran earlier, a restart would miss the old one's corruption.
+        // Enable compaction only now. Earlier, it could replace a corrupt manifest before the loss was reported.
         context.journal.setReclaimHandler(new ReplicaReclaimHandler(replicas, executor));
         if (servingFuture.complete(null)) {
             LOG.info(
@@ -295,7 +295,7 @@ public final class LocalReplicas {
 
     /**
      * Moves all leaderships to other nodes, then announces that this node is leaving. Leaders reject new publishes,
-     * which their origins retain, and hand over once everything they have accepted is committed.
+     * which the publishers' nodes resend later, and hand over once all accepted ones are committed.
      *
      * @param timeoutNanos the time after which the node leaves even if some queues have not moved
      * @param beforeLeaving runs after the moves, while the other nodes still have links to this one
@@ -316,7 +316,7 @@ public final class LocalReplicas {
         return departed;
     }
 
-    /** At shutdown, stops deliveries from durable unmirrored queues and records them in {@link #deliveredIdsFile}. */
+    /** At shutdown, stops deliveries from durable unmirrored queues, and records the delivered message ids. */
     public CompletionStage<Void> stopDeliveries() {
         return CompletableFuture.allOf(replicas.all().stream()
                 .map(replica -> CompletableFuture.runAsync(() -> stopDeliveries(replica), replica.executor()))
@@ -349,7 +349,7 @@ public final class LocalReplicas {
                 .whenComplete((outcome, failure) -> departed.complete(null));
     }
 
-    /** Asks the leader of the step's epoch to hand over. Repeated or late requests are harmless. Thread-safe. */
+    /** Asks a queue's leader to hand over to another replica. Repeated or late requests are harmless. Thread-safe. */
     public void requestMove(ClusterCommand.Move.Step step) {
         moveRequests.requestMove(step);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks, for operators, which queues have lost messages on this node to disk corruption. An entry is kept until
- * another replica has restored the messages, or the node restarts. Thread-safe. Bound: one entry per queue.
+ * another replica has restored the messages, or the node restarts. Thread-safe. Holds at most one entry per queue.
  */
 final class MessageLossTracker {
     private record Loss(String reason, boolean isPermanent) {}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives {@code MirrorEviction} access to the links and the metadata. Thread-safe. */
+/** Gives {@code MirrorEviction} access to the peer links and the cluster metadata. Thread-safe. */
 record MirrorLinks(
         MetadataStore store,
         IntFunction<@Nullable NodeName> nodeNames,

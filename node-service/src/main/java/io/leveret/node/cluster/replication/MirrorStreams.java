@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one queue's events to its mirrors, encoding each once for the journal and all mirrors. A batch goes out in as
- * few frames as possible, each of which also carries the commit point. Owned by the queue's executor.
+ * Sends one queue's events to its mirrors. Each event is encoded once, for the journal and all mirrors. A batch is sent
+ * in as few frames as possible, which also carry the commit point. Owned by the queue's executor.
  */
 final class MirrorStreams {
     /** Maximum frame size, which matches one socket write. A single event may exceed it. */
@@ -36,7 +36,7 @@ final class MirrorStreams {
     private int bufferedBytes;
     private boolean hasPersistent;
 
-    /** Merged messages bypass the {@link AdmissionQueue}, so only the mirror's window limits them. */
+    /** Whether a merged message is buffered. Those bypass admission control, so the send window must limit them. */
     private boolean hasMerged;
 
     private MessageId lastEvent = MessageId.ZERO;
@@ -50,7 +50,6 @@ final class MirrorStreams {
         this.windows = windows;
     }
 
-    /** @param sessions an immutable list */
     void add(ReplicaRecord.Event event, ByteBuffer header, List<MirrorSession> sessions, LeaderCore core) {
         if (!sessions.equals(receivers)) {
             flush(core);
@@ -63,7 +62,7 @@ final class MirrorStreams {
         hasMerged |= event instanceof ReplicaRecord.Merged merged && !merged.isFromActive();
         hasPersistent |= message != null && message.isPersistent();
         if (message != null && context.mayShareBody(message)) {
-            // A shared body must be the last part of a frame.
+            // A body that is shared between queues must be the last part of its frame, so send the frame now.
             buffers.remove(buffers.size() - 1);
             send(receivers, message.body(), core);
         } else if (bufferedBytes > MAX_FRAME_BYTES) {
@@ -83,7 +82,7 @@ final class MirrorStreams {
         }
     }
 
-    /** Sends the buffered events, and sends the commit point even if there are none. */
+    /** Sends the buffered events, and the latest commit point even if no events are buffered. */
     void flushAll(LeaderCore core) {
         flush(core);
         if (!awaitingCommit.isEmpty()) {

@@ -18,7 +18,7 @@ import java.util.List;
  * the counterpart for the leader role. Owned by the queue's executor.
  */
 final class Mirroring implements ReplicaOutput {
-    /** Above this size events are acked immediately, because the leader keeps them in memory until then. */
+    /** Maximum size of unacked events before an ack is forced. The leader keeps events in memory until acked. */
     private static final int MAX_UNACKED_BYTES = 128 << 10;
 
     private final ReplicaComponents replica;
@@ -33,7 +33,7 @@ final class Mirroring implements ReplicaOutput {
     private long ackedRecords;
     private long unackedBytes;
 
-    /** @param lastHelloNumber the number of the last Hello that this replica sent in this boot, or 0 */
+    /** @param lastHelloNumber sequence number of this replica's last Hello message since the node started, or 0 */
     Mirroring(ReplicaComponents replica, long boot, long lastHelloNumber) {
         this.replica = replica;
         this.core = new MirrorCore(
@@ -81,8 +81,8 @@ final class Mirroring implements ReplicaOutput {
     }
 
     /**
-     * Sends an ack to the leader if one is due. A persistent message is only confirmed after the fsync, so a single ack
-     * at that point also reports its receipt. Transient messages are acked without waiting.
+     * Sends an ack to the leader, unless it can wait for an imminent fsync. Persistent messages are only confirmed
+     * after the fsync, so one ack can report both receipt and durability. Transient messages are acked immediately.
      */
     void endOfBatch() {
         if (!isAllJournalled
@@ -96,7 +96,7 @@ final class Mirroring implements ReplicaOutput {
         }
     }
 
-    /** Also sends a pending ack, even if the disk is stalled. */
+    /** Checks timeouts, and sends any pending ack to the leader, even if the disk is stalled. */
     void tick() {
         core.tick();
         core.flush();
@@ -138,7 +138,7 @@ final class Mirroring implements ReplicaOutput {
     public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet coveredIds, List<LiveMessage> messages) {
         PeerLink link = replica.links().link(core.leader());
         if (link == null) {
-            return; // the session ended with its link
+            return; // the link to the leader has closed, which ended the session
         }
         SyncScheduler.Request request =
                 new SyncScheduler.Request(link, SyncScheduler.MERGE_PRIORITY, BackfillReader.totalBytes(messages));

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Proposes this node's NodeUp, with one proposal in flight, until it is applied locally. Owned by one executor. */
+/** Proposes the NodeUp command for this node, and retries until it is applied locally. Owned by one executor. */
 final class NodeUpProposer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUpProposer.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -31,12 +31,12 @@ final class NodeUpProposer {
         this.onApplied = onApplied;
     }
 
-    /** Sets the replica report to include in the proposal. */
+    /** Sets the report on this node's stored replicas, which is sent with the NodeUp command. */
     void setReport(StartupReplicaReport newReport) {
         report = newReport;
     }
 
-    /** Returns whether the image marks this node as up, with the current boot and data directory. */
+    /** Returns whether the cluster metadata marks this node as up, with its current process and data directory. */
     boolean isApplied(ClusterImage image) {
         ClusterNode node = image.node(store.localNode());
         return node != null

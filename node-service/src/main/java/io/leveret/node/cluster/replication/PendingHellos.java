@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers Hellos from mirrors whose metadata is newer, because this replica is about to lead or they were just added. A
- * dropped Hello would only be resent on the next tick. Owned by the queue's executor. Bound: one per peer.
+ * Buffers Hello messages from mirrors until the local metadata catches up with theirs, as when this replica is about to
+ * lead or the mirror was just added. A dropped Hello would only be resent on the mirror's next tick. Holds at most one
+ * Hello per peer. Owned by the queue's executor.
  */
 final class PendingHellos {
     private final Map<Integer, ReplicaMessage.Hello> hellos = new HashMap<>();
@@ -23,7 +24,7 @@ final class PendingHellos {
         hellos.remove(node);
     }
 
-    /** Delivers the Hellos that match the placement, and drops stale ones. {@code leader} is null on a mirror. */
+    /** Passes Hellos that match the placement to the leader, if it is not null, and drops those of older epochs. */
     void deliverTo(@Nullable LeaderCore leader, ReplicaSet placement) {
         Map.copyOf(hellos).forEach((node, hello) -> {
             if (hello.epoch() < placement.epoch()) {

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends and handles requests for a local or remote leader to hand over. A request holds the incarnation, the epoch and
- * the next leader's name. The response is empty; the outcome shows up later in the metadata.
+ * Sends and handles requests for a queue's leader to hand over to another replica. A request holds the queue's
+ * incarnation, the epoch and the target node. The response is empty; the outcome appears in the cluster metadata.
  */
 final class PlannedMoveRequests {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -32,7 +32,7 @@ final class PlannedMoveRequests {
         this.requests = PeerRequests.register(transport, PeerServiceId.PLANNED_MOVES, executor, this::handleRequest);
     }
 
-    /** Sends the request to the leader of the step's epoch, if known. Idempotent. May be called from any thread. */
+    /** Asks the queue's leader to hand over, unless the epoch has changed or has no leader. Idempotent, thread-safe. */
     void requestMove(ClusterCommand.Move.Step step) {
         QueuePlacement placement = store.cluster().placement(step.incarnation());
         NodeName leader = placement == null || placement.epoch() != step.epoch() ? null : placement.leader();

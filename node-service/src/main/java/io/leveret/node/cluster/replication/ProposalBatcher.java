@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the metadata changes that local replicas need, batching concurrent steps of one kind into one command. A
- * step that gets no response is retried while the applied metadata shows that it is still needed. Retries are safe,
- * because commands carry their preconditions. Owned by one executor. Bound: one step per replica and kind.
+ * Proposes metadata changes for local replicas, batching concurrent changes (steps) of one kind into one command. A
+ * step that gets no response is retried while the metadata shows that it is still needed. Retries are safe, because
+ * commands carry preconditions. Holds at most one step per replica and kind. Owned by one executor.
  */
 final class ProposalBatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalBatcher.class);
-    /** Maximum number of steps per command, well below what a log entry can hold. */
+    /** Maximum number of changes batched into one command, well below what a Raft log entry can hold. */
     private static final int MAX_STEPS = 2_000;
 
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -98,7 +98,7 @@ final class ProposalBatcher {
         return new ClusterCommand.Shrink(steps);
     }
 
-    /** Proposes to open an epoch whose leader is ready. All proposal methods may be called from any thread. */
+    /** Proposes to open the epoch, which lets its leader commit. All proposal methods are thread-safe. */
     void open(long incarnation, long epoch) {
         opens.add(new ClusterCommand.Open.Step(incarnation, epoch));
     }
@@ -125,8 +125,8 @@ final class ProposalBatcher {
     }
 
     /**
-     * Proposes to delete an auto-delete queue that has lost its last consumer. The step has no effect in a later epoch,
-     * because consumers may leave a deposed leader for its successor before it detects the change.
+     * Proposes to delete an auto-delete queue that has lost its last consumer. The proposal is ignored in a later
+     * epoch, because a deposed leader may have lost its consumers only because they moved to its successor.
      */
     void delete(long incarnation, long epoch) {
         deletes.add(new ClusterCommand.Expire.Step(incarnation, epoch));
@@ -137,7 +137,7 @@ final class ProposalBatcher {
         expiries.add(new ClusterCommand.Expire.Step(incarnation, epoch));
     }
 
-    /** Batches and retries the steps of one kind. */
+    /** Batches and retries the metadata changes of one command type. */
     private final class Batch<S> {
         private final Function<List<S>, ClusterCommand> factory;
         private final ToLongFunction<S> incarnationOf;
@@ -166,7 +166,7 @@ final class ProposalBatcher {
         private void schedule() {
             if (!isScheduled) {
                 isScheduled = true;
-                // Wait one more batch, because the same metadata change makes other replicas add steps too.
+                // Defer by one more task, so that other replicas reacting to the same change can join the batch.
                 executor.atEndOfBatch(() -> executor.execute(this::propose));
             }
         }

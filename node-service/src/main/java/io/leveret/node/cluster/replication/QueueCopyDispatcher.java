@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Routes the requests of a replication link to the leaders of their queues, batched into one request per node.
- * Thread-safe. Bound: about {@link #MAX_BYTES_PER_NODE} of messages per node and request.
+ * Routes cross-cluster replication requests to the leaders of their queues, batched into one request per node. Each
+ * batch returns at most about {@link #MAX_BYTES_PER_NODE} of messages. Thread-safe.
  */
 public final class QueueCopyDispatcher {
     private static final long MAX_BYTES_PER_NODE = 2 << 20;
@@ -60,7 +60,7 @@ public final class QueueCopyDispatcher {
         this.peerRequests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::handleRequest);
     }
 
-    /** Returns one response per request, and never fails. Pulls return messages only if {@code includeMessages}. */
+    /** Returns one response per request, and never fails. Messages are attached only if {@code includeMessages}. */
     public CompletableFuture<List<QueueCopyResponse>> dispatch(
             ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> requests, boolean includeMessages) {
         QueueCopyResponse[] responses = new QueueCopyResponse[requests.size()];

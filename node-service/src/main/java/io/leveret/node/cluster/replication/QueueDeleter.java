@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class QueueDeleter implements AutoDelete.Host {
     private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
 
-    /** Must exceed the time for which the metadata store retries a proposal. */
+    /** Time after which a proposed expiry is considered failed. Must exceed the metadata store's retry period. */
     private static final long PROPOSAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final ReplicaComponents replica;
@@ -24,7 +24,7 @@ final class QueueDeleter implements AutoDelete.Host {
     private final long epoch;
     private boolean isCheckingExpiry;
     private boolean isDeleting;
-    /** Non-null while a proposed expiry may still be applied. */
+    /** Timeout for a proposal to delete the expired queue. Non-null while the proposal may still be applied. */
     private @Nullable Cancellable expiryTimer;
 
     private boolean isClosed;
@@ -57,7 +57,7 @@ final class QueueDeleter implements AutoDelete.Host {
         });
     }
 
-    /** Proposes the expiry. If that fails, the queue returns to service and must expire again to be deleted. */
+    /** Proposes to delete the expired queue. If that fails, the queue stays in service until it expires again. */
     private void proposeExpiry() {
         context.proposals.expire(replica.incarnation(), epoch);
         expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);

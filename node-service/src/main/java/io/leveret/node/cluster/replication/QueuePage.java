@@ -35,7 +35,7 @@ public record QueuePage(
      * A reader's position in the queue.
      *
      * @param epoch the epoch from which all pages must be read
-     * @param until the last event when the first page was read, so that the read ends even if publishing continues
+     * @param until the queue's last event when reading started, so that reading ends even if publishing continues
      */
     public record Cursor(long incarnation, long epoch, MessageId after, MessageId until) {
         /** Returns a cursor at the start of the queue. */
@@ -45,7 +45,7 @@ public record QueuePage(
         }
     }
 
-    /** Reads a page. Fails with {@link QueueUnavailableException} unless the replica leads the epoch. Thread-safe. */
+    /** Reads a page. Fails with {@link QueueUnavailableException} if the leader has changed. Thread-safe. */
     public static CompletionStage<QueuePage> read(@Nullable LocalReplica replica, Cursor cursor) {
         return replica == null
                 ? CompletableFuture.failedFuture(leaderChanged())
@@ -75,7 +75,7 @@ public record QueuePage(
         return pendingRead.thenApply(copies -> of(selected, copies, liveMessages(replica, start), boundedCursor));
     }
 
-    /** Builds the page, ending it before any message that the journal moved, so the next page retries it. */
+    /** Builds a page. If the journal moved a message during the read, the page ends there and the next one retries. */
     private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, LiveMessages live, Cursor start) {
         Map<MessageId, Message> byId = copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
         List<SavedMessage> messages = new ArrayList<>();

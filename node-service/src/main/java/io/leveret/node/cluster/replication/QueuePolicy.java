@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A queue's effective settings, derived from its arguments and its policy. */
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
-    /** Returns a copy for a vhost with the given role. */
+    /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
         return new QueuePolicy(queue, replication, isLazy, modeOf(role));
     }

@@ -10,8 +10,8 @@ public final class QueueRestore {
     private QueueRestore() {}
 
     /**
-     * Completes when the messages are durable. A {@link QueueUnavailableException} means that the replica did not lead
-     * this epoch throughout, and that the page should be resent.
+     * Appends a page of restored messages, and completes when they are durable. Fails with
+     * {@link QueueUnavailableException} if the replica is not the leader or stops leading; resend the page then.
      */
     public static CompletionStage<RestorePage.Progress> put(
             @Nullable LocalReplica replica, long epoch, RestorePage page) {
@@ -19,7 +19,7 @@ public final class QueueRestore {
             return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
         }
         CompletableFuture<RestorePage.Progress> future = new CompletableFuture<>();
-        // Use a plain task, so that an exception takes the replica out of service as usual.
+        // Not run inside a future, so that an exception reaches the executor and takes the replica out of service.
         replica.executor().execute(() -> {
             Leadership leadership = replica.leadership(epoch);
             if (leadership == null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the newest messages of a queue without modifying them, including its {@link RecentMessages}. */
 public final class QueueTail {
-    /** Limits disk reads, since the UI polls every few seconds. Messages beyond the limit show only their size. */
+    /** Maximum bytes read from disk per call, since the UI polls often. Further messages are listed by size only. */
     private static final int MAX_READ_BYTES = 4 << 20;
 
     private QueueTail() {}
@@ -34,7 +34,7 @@ public final class QueueTail {
 
     public record Entry(Arrival message, State state) {}
 
-    /** Fails with {@link QueueUnavailableException} unless the replica leads this epoch. Thread-safe. */
+    /** Reads the newest messages, or fails with {@link QueueUnavailableException} on a non-leader. Thread-safe. */
     public static CompletionStage<List<Entry>> read(@Nullable LocalReplica replica, long epoch) {
         return replica == null
                 ? CompletableFuture.failedFuture(notLeader())

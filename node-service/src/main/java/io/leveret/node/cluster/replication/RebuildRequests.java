@@ -26,7 +26,7 @@ final class RebuildRequests {
         this.requests = PeerRequests.register(transport, PeerServiceId.BROKEN_MIRRORS, executor, this::handleRequest);
     }
 
-    /** Idempotent. May be called from any thread. */
+    /** Asks the leader to replace this node's failed mirror with an empty one. Idempotent and thread-safe. */
     void requestRebuild(NodeName leader, long incarnation, long epoch, long generation) {
         ByteBuffer request = ByteBuffer.allocate(24)
                 .putLong(incarnation)

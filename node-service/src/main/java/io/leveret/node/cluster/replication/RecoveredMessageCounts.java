@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts the messages of each replica recovered at startup, and those later sent in a merge. Thread-safe. */
+/** Counts the messages recovered per replica at startup, and those then merged into the queue. Thread-safe. */
 public final class RecoveredMessageCounts {
     private final Map<Long, Long> recoveredCounts = new ConcurrentHashMap<>();
     private final Map<Long, Long> mergedCounts = new ConcurrentHashMap<>();

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches messages from other replicas when the local copy is unreadable. A request holds the incarnation and the
- * message id. The response is the message as a backfill record, or empty if the replica does not have it.
+ * Fetches messages from other replicas when the local copy is unreadable. A request holds the queue's incarnation and
+ * the message id. The response is the message as a backfill record, or empty if the replica does not have it.
  */
 final class ReplicaBodyFetcher {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -88,7 +88,7 @@ final class ReplicaBodyFetcher {
         MessageId id = new MessageId(request.getLong(), request.getLong());
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         if (replica == null) {
-            // The metadata change that opens or removes the replica is still pending, so "not found" could be wrong.
+            // Fail instead of responding "not found": the replica may be about to be opened, and have the message.
             response.completeExceptionally(new IllegalStateException("no replica here now"));
             return response;
         }

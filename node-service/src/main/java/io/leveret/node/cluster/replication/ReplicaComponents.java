@@ -64,7 +64,7 @@ record ReplicaComponents(
         return result;
     }
 
-    /** Sends a response to a channel's origin, which may be local or remote. */
+    /** Sends a response to the node of the publishing channel, which may be this node. */
     void sendToOrigin(OriginMessage.ToOrigin message) {
         context.originSink().sendToOrigin(incarnation, executor, message);
     }

@@ -39,7 +39,7 @@ final class ReplicaContext {
     final PeerBacklogTracker peerBacklog;
     final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
     final SyncScheduler syncScheduler = new SyncScheduler();
-    /** Null if early eviction is disabled, so that only the mirror deadline applies. */
+    /** Removes lagging mirrors from the in-sync set before their ack deadline expires. Null if disabled. */
     final @Nullable MirrorEviction eviction;
 
     private final PeerTransport transport;

@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
 final class ReplicaDisk implements BodyReader {
     /** Record type that starts a stream and holds the queue's incarnation. Not part of {@link ReplicaRecordCodec}. */
     static final int BEGIN = 100;
-    /** Record type for a paged-out transient message, encoded like a backfilled one. Ignored during recovery. */
+    /** Record type for a paged-out transient message, encoded as a {@code Backfilled} record. Ignored by recovery. */
     static final int PAGED = 101;
 
-    /** Record type for a {@link ReplicaRecordCodec} record from a format 1 journal, which did not log commits. */
+    /** Record type for a record converted from journal format 1, which did not log commits. */
     static final int CONVERTED = 102;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
@@ -55,7 +55,7 @@ final class ReplicaDisk implements BodyReader {
     private final long incarnation;
     private final boolean isDurable;
     private final Consumer<Request> onCorruptMessage;
-    /** The corrupt messages from the last read that found any. */
+    /** The corrupt messages that were logged last, kept so that repeated reads do not log them again. */
     private Set<Request> loggedCorruptReads = Set.of();
     /** Ring buffer with the positions of the records that are not on disk yet. */
     private long[] pending = new long[INITIAL_CAPACITY];
@@ -122,8 +122,8 @@ final class ReplicaDisk implements BodyReader {
     }
 
     /**
-     * Stops all writes before a failed replica is recovered from the journal. A timer of the old leadership may still
-     * fire, and must not interleave its records with those of the next one.
+     * Stops all writes before a failed replica is recovered from the journal. Otherwise a late timer of the old leader
+     * could interleave its records with those written after the recovery.
      */
     void close() {
         isClosed = true;
@@ -193,7 +193,7 @@ final class ReplicaDisk implements BodyReader {
         pending = larger;
     }
 
-    /** Called when everything below the position is on disk. Returns whether records are still pending. */
+    /** Called when the journal is on disk up to the position. Returns whether records still await an fsync. */
     boolean onDurable(long position) {
         long previousCount = durableCount;
         while (durableCount < appendedCount && pending[(int) (durableCount & (pending.length - 1))] < position) {
@@ -326,7 +326,7 @@ final class ReplicaDisk implements BodyReader {
 
     // ---- reclaiming storage
 
-    /** Handles a reclaim request. Fast even for a long queue, as the journal's thread does most of the work. */
+    /** Reports which records the journal must keep when it reclaims space. Most work runs on the journal's thread. */
     void reclaim(ReclaimRequest request) {
         // Uncommitted events may be undone, so the messages that they removed must stay readable.
         long[] removed = state.tail().stream()

@@ -29,12 +29,12 @@ final class ReplicaLinks {
         this.framePrefix = ByteBuffer.allocate(8).putLong(incarnation).flip();
     }
 
-    /** Returns whether a link is bound for sessions with the node. */
+    /** Returns whether this replica has a link for its replication sessions with the node. */
     boolean isBound(int node) {
         return links.containsKey(node);
     }
 
-    /** Binds a link before sessions are started on it. */
+    /** Sets the link to use for the node. Must be called before a replication session starts on that link. */
     void bind(PeerLink link, int node) {
         links.put(node, link);
     }
@@ -85,7 +85,7 @@ final class ReplicaLinks {
         }
     }
 
-    /** Sends an encoded message if there is a link. {@code sharedBody} is its last part, if shared between queues. */
+    /** Sends an encoded message, if the node has a link. {@code sharedBody} is a body shared with other queues. */
     void send(int node, TrafficClass traffic, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ReplicaLoop {
     /** Implemented by replicas to receive fsync notifications and ticks. */
     interface Listener {
-        /** Called when everything below the position is on disk. Returns whether the replica is still waiting. */
+        /** Called when the journal is on disk up to the position. Returns whether the replica awaits another fsync. */
         boolean onDurable(long position);
 
         /** Returns false if the replica is idle, and needs no regular ticks until it calls {@link #wake}. */
@@ -25,7 +25,7 @@ final class ReplicaLoop {
 
     private static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
-    /** Idle replicas get only every nth tick, for housekeeping. Otherwise 10,000 of them would use 10% of a core. */
+    /** Idle replicas are ticked only once per this many ticks. Otherwise 10,000 of them would use 10% of a core. */
     static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
@@ -78,7 +78,7 @@ final class ReplicaLoop {
         delayedCommit.schedule();
     }
 
-    /** Returns the timer for work that no client awaits, which can share the frame and fsync of the next publish. */
+    /** Returns a timer that briefly defers non-urgent work, so that it shares a frame and fsync with a publish. */
     CoalescingTimer shortDelay() {
         return shortDelay;
     }
@@ -91,7 +91,7 @@ final class ReplicaLoop {
         hasUncommittedRecords = false;
         isCommitScheduled = false;
         journal.commit();
-        // The fsync may have completed before the replica was added to the list, in which case it was not notified.
+        // Check again, since an fsync may have completed before a replica registered as a waiter.
         if (hasWaiters && journal.durablePosition() > notifiedPosition) {
             onDurable();
         }
@@ -125,7 +125,7 @@ final class ReplicaLoop {
         }
         toNotify.clear();
         hasWaiters = !waiters.isEmpty();
-        // An fsync that completed between reading the position and setting the flag did not schedule a task.
+        // Check again: an fsync that completed while hasWaiters was false did not schedule a notification.
         if (hasWaiters && journal.durablePosition() > position) {
             onDurable();
         }

@@ -16,7 +16,7 @@ final class ReplicaPeers {
         this.context = context;
     }
 
-    /** Updates the placement, or returns false if the given one is older. */
+    /** Stores the new placement. Returns false, and ignores it, if it is older than the current placement. */
     boolean update(ReplicaSet newPlacement) {
         if (placement != null && placement.version() > newPlacement.version()) {
             return false;

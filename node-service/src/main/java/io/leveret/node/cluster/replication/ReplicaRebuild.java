@@ -25,17 +25,17 @@ import org.slf4j.LoggerFactory;
  *   mirror ──Rebuild, proposed by its leader──► an empty replica replaces it after a backoff
  * </pre>
  *
- * A recovered replica has lost whatever was only in memory, but other nodes still rely on that for the rest of the
- * epoch: a join may be pending on the basis of a mirror's acks, and the ids of a leader's lost events must not be
- * reused. The replica therefore only returns to service in a later epoch, and loses its in-sync status. A mirror gets
- * no new epoch while its leader keeps running, so it is replaced by a new generation instead. Owned by the queue's
+ * A recovered replica has lost whatever was only in memory, but other nodes rely on that data for the rest of the
+ * epoch: a mirror may be joining the in-sync set on the basis of its acks, and the ids of a leader's lost events must
+ * not be reused. The replica therefore only returns to service in a later epoch, and loses its in-sync status. A mirror
+ * gets no new epoch while its leader keeps running, so it is replaced by a new generation instead. Owned by the queue's
  * executor.
  */
 final class ReplicaRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRebuild.class);
     private static final long REQUEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RECOVERY_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** Maximum number of recoveries of a queue without another replica. After that, the node must be restarted. */
+    /** Maximum number of recoveries when no other replica can take over. After that, the node must be restarted. */
     private static final int MAX_RECOVERIES = 5;
 
     private final QueueName name;
@@ -48,7 +48,7 @@ final class ReplicaRebuild {
 
     /** The last failure of this replica, or of the failed mirror that it replaces. Null while in service. */
     private volatile FailureHistory.@Nullable Failure currentFailure;
-    /** Whether this replica itself has failed, rather than its predecessor. */
+    /** Whether this replica itself has failed, as opposed to being the replacement for a failed mirror. */
     private boolean hasFailed;
 
     private boolean isRecovering;
@@ -163,7 +163,7 @@ final class ReplicaRebuild {
         return isRecovering;
     }
 
-    /** Defers a reclaim request, because the failed state cannot be trusted to report the live records. */
+    /** Defers a journal reclaim request until recovery ends, as the in-memory state is unreliable until then. */
     void deferReclaim(ReclaimRequest request) {
         deferredReclaims.add(request);
     }
@@ -207,7 +207,7 @@ final class ReplicaRebuild {
         return unavailableReason;
     }
 
-    /** Rejects an origin's request immediately, because no leader will be available soon. */
+    /** Nacks a publisher's request immediately, because the queue will not have a working leader soon. */
     void refuse(OriginMessage.ToLeader message, ReplicaComponents replica) {
         if (message instanceof OriginMessage.Publish publish) {
             replica.sendToOrigin(

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Converts the placements of one image to {@link ReplicaSet}s, which use node numbers and include all boots. */
+/** Converts queue placements from the cluster metadata to the {@link ReplicaSet}s of the replication protocol. */
 final class ReplicaSetFactory {
     private final ClusterImage image;
     private final Map<Integer, Long> boots;

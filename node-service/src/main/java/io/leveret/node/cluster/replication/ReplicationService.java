@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches replication messages from a link's executor to the replica's executor, in order, and returns the link's
- * credit once they are handled. A frame contains the queue's incarnation (i64) and a {@link ReplicaMessage}.
+ * Dispatches replication messages in order from a peer link's executor to the replica's executor, then returns the
+ * link's flow-control credit. A frame contains the queue's incarnation (i64) and a {@link ReplicaMessage}.
  */
 final class ReplicationService implements PeerService, PeerListener {
-    /** Credit that is withheld for frames that were already handled. Bound: the windows of all links. */
+    /** Flow-control credit withheld while the journal is congested. Limited by the links' credit windows. */
     private final ConcurrentLinkedQueue<WithheldCredit> withheldCredits = new ConcurrentLinkedQueue<>();
 
     private final ReplicaRegistry replicas;
@@ -88,7 +88,7 @@ final class ReplicationService implements PeerService, PeerListener {
                 new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(sharedBody));
     }
 
-    /** Returns a frame's credit. It is withheld while the journal is congested, which throttles the leaders. */
+    /** Returns a frame's flow-control credit, or withholds it while the journal is congested to throttle leaders. */
     private void returnCredit(PeerLink link, TrafficClass traffic, int bytes) {
         if (context.journal.isCongested()) {
             withheldCredits.add(new WithheldCredit(link, traffic, bytes));

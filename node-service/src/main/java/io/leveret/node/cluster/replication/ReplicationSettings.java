@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
  * @param mirrorLagNanos how far an unresponsive mirror may lag behind the other replicas; 0 disables early eviction
  * @param maxBodyBytes the memory limit for the message bodies of all queues
  * @param tickNanos the interval at which replicas check their timeouts
- * @param failureBackoffNanos how long a replica stays out of service after a failure; doubles with each one
+ * @param failureBackoffNanos how long a replica stays out of service after a failure; doubles per failure
  * @param autoDeleteGraceNanos how long an auto-delete queue awaits consumers after a switchover, promotion or pause
- * @param publishDeadlineNanos the time after which an origin nacks a publish
+ * @param publishDeadlineNanos the time after which the publisher's node nacks an unconfirmed publish
  */
 public record ReplicationSettings(
         long mirrorDeadlineNanos,

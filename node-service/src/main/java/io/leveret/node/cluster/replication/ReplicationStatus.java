@@ -8,11 +8,11 @@ import java.util.List;
  * The leader's view of a queue's replication state.
  *
  * @param messageCount the number of messages on the leader
- * @param leaderMissingCount how many messages the leader lacks while a replica is abandoned; 0 if none or unknown
- * @param uncommittedEvents the number of events that some needed replica has not received yet
+ * @param leaderMissingCount how many messages the leader lacks after an unclean promotion; 0 if none or unknown
+ * @param uncommittedEvents the number of events that some in-sync or joining replica has not received yet
  * @param timeSinceCommit the time since the last commit, or since the leadership started
  * @param stallTime how long events have been waiting without any commit
- * @param mirrors the mirrors that have a session
+ * @param mirrors the mirrors that are connected to the leader
  */
 public record ReplicationStatus(
         NodeName leader,

@@ -12,9 +12,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes restored messages into a locally led queue. A backup may exceed the length limits, which ignore unacked
- * messages, so the limits are suspended until the next publish or until they change. Owned by the queue's executor.
- * Bound: one entry per page that is not on disk yet.
+ * Writes messages from a backup into a locally led queue. A backup includes unacked messages, so it may exceed the
+ * queue's length limits. The limits are therefore suspended until the next publish, or until they are changed. Holds
+ * one entry per page that is not on disk yet. Owned by the queue's executor.
  */
 final class RestoreHandler {
     private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
@@ -31,7 +31,7 @@ final class RestoreHandler {
         this.settings = settings;
     }
 
-    /** Must be called before the queue starts. Keeps the limits suspended if an earlier leader suspended them. */
+    /** Suspends the length limits if an earlier leader had suspended them. Call before the queue starts. */
     void start() {
         setLimitsSuspended(RestorePublishIds.endsWithRestore(core.state()));
     }
@@ -43,7 +43,7 @@ final class RestoreHandler {
         queue.configure(limitsSuspended ? updated.withoutLengthLimits() : updated);
     }
 
-    /** Reinstates the length limits. */
+    /** Reinstates the queue's length limits, which are suspended during a restore. */
     void beforePublish() {
         setLimitsSuspended(false);
     }
@@ -72,7 +72,7 @@ final class RestoreHandler {
         pending.add(new PendingPage(core.state().end(), progress, future));
     }
 
-    /** Completes the pages that are on disk on all needed replicas. */
+    /** Completes the futures of the restored pages that are now on disk on all in-sync replicas. */
     void endOfBatch() {
         while (!pending.isEmpty() && pending.element().lastEvent.compareTo(core.durable()) <= 0) {
             PendingPage page = pending.remove();

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of a starting node's replicas after retention, as reported to the cluster. Immutable.
+ * What a starting node reports to the cluster about the replicas that it has kept. Immutable.
  *
- * @param incompleteQueues the incarnations of the queues whose local replica may have less than the metadata assumes
+ * @param incompleteQueues the incarnations of the queues whose local replica may have lost messages
  * @param replicasToMerge see {@link ClusterCommand.NodeBack#replicas}
  */
 record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicasToMerge) {
@@ -29,7 +29,7 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
     private static final Logger LOG = LoggerFactory.getLogger(StartupReplicaReport.class);
 
     /**
-     * Deletes the replicas that the cluster has removed, and sets aside those that are unknown to it. Blocks.
+     * Deletes stored replicas that the cluster has removed, and saves unknown ones to the set-aside store. Blocks.
      *
      * @param metadata the metadata that was in the data directory before this startup
      * @param isReturning see {@link ReplicaRetentionPolicy#verdictsAtStartup}

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas that were recovered from a journal but are not open. Executes the verdicts of
- * {@link ReplicaRetentionPolicy}. Not thread-safe. Setting messages aside blocks the caller.
+ * The replicas that were recovered from a journal but are not open yet. Deletes them, or copies them to the set-aside
+ * store (which blocks), as {@link ReplicaRetentionPolicy} decides. Not thread-safe.
  */
 public final class StoredReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(StoredReplicas.class);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface UsageSource {
-    /** A live node has a consumer, or expects one to reconnect. Results from several nodes combine by minimum. */
+    /** A live node has a consumer, or expects one to reconnect. The lowest value, as the minimum of all nodes wins. */
     long IN_USE = -2;
 
     /** A live node has not responded, or has no reliable information yet. */

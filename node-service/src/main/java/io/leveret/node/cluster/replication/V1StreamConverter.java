@@ -4,8 +4,8 @@ import io.leveret.node.journal.V1JournalConverter;
 import java.nio.ByteBuffer;
 
 /**
- * Converts journal streams from format 1, where the stream id is the incarnation and a stream starts with a generation.
- * The converted metadata uses that id as the generation, so a stream now starts with the incarnation. Deterministic.
+ * Converts journal streams from format 1, which keyed a stream by queue incarnation and stored a replica generation in
+ * its first record. Now the reverse holds, so the old stream id is used as both values. Deterministic.
  */
 public final class V1StreamConverter implements V1JournalConverter.PayloadConverter {
     @Override

@@ -66,7 +66,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
                 .toList();
     }
 
-    /** Returns whether some voter is known to reach a majority, including itself, and so could be elected. */
+    /** Returns whether some voting node is known to reach a majority, and so could be elected Raft leader. */
     boolean hasMajority(ClusterImage image, Collection<NodeName> voters) {
         List<NodeName> available = voters.stream()
                 .filter(node -> image.isLive(node) && !unresponsiveNodes.contains(node))

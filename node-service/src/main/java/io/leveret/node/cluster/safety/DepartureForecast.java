@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Predicts the effects of stopping or losing nodes by dry-running the real rules. Deterministic. Not thread-safe. */
+/** Predicts the effects of stopping or losing nodes by simulating the failover. Deterministic. Not thread-safe. */
 public final class DepartureForecast {
-    /** The way in which the nodes leave, which determines the policy key that governs promotions. */
+    /** How the nodes leave. This determines whether ha-promote-on-failure or ha-promote-on-shutdown applies. */
     public enum Departure {
         /** A crash or a partition. */
         LOSS,
@@ -50,12 +50,12 @@ public final class DepartureForecast {
         return remaining.hasMajority(safetyAfter.image(), voters);
     }
 
-    /** Describes the broken links and unresponsive nodes that would remain, any of which makes the departure unsafe. */
+    /** Describes the network problems among the remaining nodes. Any such problem makes the departure unsafe. */
     public List<String> remainingProblems() {
         return remaining.problems();
     }
 
-    /** Returns the effect on a queue of the current image, assuming that a majority remains. */
+    /** Returns how the departure of the nodes would affect the queue, assuming that a majority remains. */
     public Effect effectOn(QueueCondition queue) {
         QueueCondition after = conditionAfter(queue);
         NodeName leader = after == null ? null : after.placement().leader();
@@ -71,7 +71,7 @@ public final class DepartureForecast {
         return queue.placement().isLedBy(leader) ? Effect.NONE : Effect.FAILS_OVER;
     }
 
-    /** Returns the mirrored queues that work now, but would stop or lack messages without these nodes. */
+    /** Returns the mirrored queues that work now, but would stop or lack messages without the departing nodes. */
     public List<QueueCondition> mirrorCriticalQueues() {
         return placements()
                 .filter(queue -> queue.leader() != null && dependsOnNodes(queue))
@@ -80,7 +80,7 @@ public final class DepartureForecast {
                 .toList();
     }
 
-    /** Returns the mirrored queues with a replica on these nodes. If the image is stale, any may be critical. */
+    /** Returns the mirrored queues with a replica on a departing node, for use when the metadata may be stale. */
     public List<QueueCondition> mirroredQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(node -> queue.replica(node) != null))
@@ -94,7 +94,7 @@ public final class DepartureForecast {
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
 
-    /** Returns the queues that would have too few in-sync replicas for a publish without these nodes. */
+    /** Returns the queues that would have too few in-sync replicas for a publish after the departure. */
     List<QueueCondition> quorumCriticalQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(queue::isInSync))
@@ -123,7 +123,7 @@ public final class DepartureForecast {
         boolean isSafe = hasMajority
                 && remaining.isFullyConnected()
                 && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
-        // Include links of the departing nodes, because they explain why an unreachable mirror does not count.
+        // Also report the departing nodes' broken links, which explain why an in-sync mirror may not take over.
         return new WhatIf(names(nodes), hasMajority, isSafe, effects, isSafe ? List.of() : connectivity.problems());
     }
 
@@ -146,7 +146,7 @@ public final class DepartureForecast {
         return safetyBefore.image().placements().values().stream();
     }
 
-    /** A mirror that cannot reach its leader may leave the in-sync set either before or after the departure. */
+    /** Returns the queue's placement after the departure, treating unreachable mirrors as out of sync, or null. */
     private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(queue));
         return after == null ? null : remaining.withoutUnreachableMirrors(after);

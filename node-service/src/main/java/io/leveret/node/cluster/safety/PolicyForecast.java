@@ -20,10 +20,10 @@ public record PolicyForecast(
         boolean lacksMirror) {
 
     /**
-     * Computes the forecast, and adds the new replicas to the loads of {@code proposed}, so that later forecasts place
-     * theirs on other nodes, as the controller would.
+     * Computes the forecast. Also adds the new replicas to the node loads in {@code proposed}, so that forecasts for
+     * further queues choose other nodes, as the placement controller would.
      *
-     * @param proposed the same placement in an image with the changed policies
+     * @param proposed the same queue, evaluated under the changed policies
      * @param isEmpty whether the queue is known to be empty, so that new mirrors are in sync immediately
      */
     public static PolicyForecast of(QueueCondition current, QueueCondition proposed, boolean isEmpty) {
@@ -31,7 +31,7 @@ public record PolicyForecast(
         proposed.loads().recordTarget(proposed.placement(), target);
         long unsynchronised = isEmpty ? 0 : proposed.countUnsynchronised(target);
         long liveNodes = target.stream().filter(proposed.image()::isLive).count();
-        // A surplus in-sync replica is kept until another one has replaced it.
+        // The in-sync count does not drop during a move, as a replica is only removed once its replacement is ready.
         long fewestInSync = isEmpty ? liveNodes : Math.min(liveNodes, current.liveInSyncCount());
         return new PolicyForecast(
                 target,

@@ -13,7 +13,7 @@ import io.leveret.node.cluster.placement.PlannedLoads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A queue's replication health, from its placement and policy in one image. Deterministic. Not thread-safe. */
+/** A queue's replication health, derived from its placement and policy. Deterministic. Not thread-safe. */
 public record QueueCondition(
         PlannedLoads loads, QueueDefinition definition, EffectivePolicy policy, QueuePlacement placement) {
 
@@ -40,7 +40,7 @@ public record QueueCondition(
         return placement.leader() != null && countUnsynchronised(placement.nodes()) > 0;
     }
 
-    /** Whether mirrors sync automatically. True without a mirroring policy, so that the last ones can be dropped. */
+    /** Whether mirrors sync automatically. Also true without a mirroring policy, so leftover mirrors can be removed. */
     public boolean isSyncAutomatic() {
         MirroringPolicy mirroring = mirroring();
         return mirroring == null || mirroring.isSyncAutomatic();

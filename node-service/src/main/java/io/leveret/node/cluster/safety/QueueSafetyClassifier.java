@@ -32,7 +32,7 @@ public final class QueueSafetyClassifier {
     private final boolean survivesZoneLoss;
     private final boolean survivesNodeLoss;
 
-    /** @param hasMajority whether this node is part of a majority; if not, the image may be stale */
+    /** @param hasMajority whether this node is part of a majority; if not, its cluster metadata may be stale */
     public QueueSafetyClassifier(
             ClusterImage image, Connectivity connectivity, Collection<NodeName> voters, boolean hasMajority) {
         this.connectivity = connectivity;
@@ -91,7 +91,7 @@ public final class QueueSafetyClassifier {
         return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : zoneReason(queue);
     }
 
-    /** Ignores broken links to witnesses, which have no clients that could be blocked. */
+    /** Returns whether some node that serves clients cannot reach the queue's leader. Witness nodes are ignored. */
     private boolean isLeaderUnreachable(QueueCondition queue) {
         NodeName leader = queue.placement().leader();
         return leader != null
@@ -113,7 +113,7 @@ public final class QueueSafetyClassifier {
         return connectivity.brokenLinks().isEmpty() ? SafetyReason.NODE_SILENT : SafetyReason.LINK_BROKEN;
     }
 
-    /** Classifies a queue that survives the loss of any one node by the effect of losing a zone. */
+    /** Classifies a queue that survives any single node failure, according to whether it survives a zone failure. */
     private SafetyReason zoneReason(QueueCondition queue) {
         Effect worst = zoneLosses.stream()
                 .map(loss -> loss.effectOn(queue))
@@ -133,7 +133,7 @@ public final class QueueSafetyClassifier {
         } else if (queue.image().dataNodeCount() < 2) {
             return SafetyReason.ONE_NODE;
         }
-        // Merging with an operator policy can leave ha-mode without matching parameters.
+        // Check ha-mode too: combined with an operator policy, it may lack valid ha-params and yield no mirroring.
         return queue.mirroring() != null || queue.policy().definition().containsKey(PolicyKeys.HA_MODE)
                 ? SafetyReason.NO_MIRROR
                 : SafetyReason.NO_POLICY;

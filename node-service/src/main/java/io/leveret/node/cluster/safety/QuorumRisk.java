@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isPermanent) {
     public static final String NETWORK_PROBLEMS = "The remaining nodes are not known to reach each other";
 
-    /** The risk reported by a paused node, which cannot determine which nodes are up. */
+    /** The risk reported by a node that has lost the majority, and so cannot determine which nodes are up. */
     public static final QuorumRisk PAUSED =
             new QuorumRisk("This node has no majority of the cluster with it", List.of(), false);
 

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node with a broken link leaves the load balancer. It does so only if its clients are affected and
- * another node reaches more leaders, so the best-connected node stays ready. Deterministic. Not thread-safe.
+ * Decides whether a node that cannot reach some peers reports itself as not ready. It does so only if its clients are
+ * affected and another node reaches more queue leaders, so one node always stays ready. Deterministic. Not thread-safe.
  */
 public final class ReadinessRule {
     private @Nullable NodeName alternative;

@@ -36,7 +36,7 @@ public final class SafetyAnalysis {
         return loads;
     }
 
-    /** Returns the queue's condition. This matches its name against the policies, so reuse the result. */
+    /** Returns the queue's replication health. Matching it against the policies is costly, so reuse the result. */
     public QueueCondition conditionOf(QueuePlacement queue) {
         QueueDefinition definition =
                 Objects.requireNonNull(image.definitions().queue(queue.queue()), "the placement is from another image");
@@ -47,7 +47,7 @@ public final class SafetyAnalysis {
         return policies.forQueue(image.definitions(), queue);
     }
 
-    /** Returns the incomplete queues, grouped by each down node that may hold their missing messages. */
+    /** Returns the queues that may lack messages, grouped by each down node that may hold those messages. */
     public Map<NodeName, List<QueueName>> incompleteQueuesByNode() {
         Map<NodeName, List<QueueName>> byNode = new TreeMap<>();
         if (!image.nodes().values().stream().allMatch(ClusterNode::isLive)) {

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failovers on the node that takes over, and periodic reminders about its incomplete queues. Thread-safe; the
- * reminder is owned by the executor. Bound: per command, one line for each promotion kind and former leader.
+ * Logs failovers on the node that takes over, and periodically warns about queues that may lack messages. Queues with
+ * the same kind of promotion and the same former leader share one log line. Thread-safe.
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Delay of the first reminder after a failover, so that new leaders are able to count missing messages. */
+    /** Delay of the first warning after a failover, which gives new leaders time to count their missing messages. */
     private static final long FIRST_REMINDER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int MAX_LISTED = 5;
@@ -53,7 +53,7 @@ public final class SafetyLog implements MetadataListener {
         this.executor = executor;
     }
 
-    /** Starts logging. The reminders stop when the executor shuts down. */
+    /** Starts logging failovers. The periodic warnings stop when the executor shuts down. */
     public static void start(MetadataStore store, MissingMessageCounter counter, SerialExecutor executor) {
         SafetyLog log = new SafetyLog(store, counter, executor);
         store.addListener(log);
@@ -63,7 +63,7 @@ public final class SafetyLog implements MetadataListener {
     @Override
     public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         ClusterNode self = image.node(store.localNode());
-        // A starting node replays entries from before its boot.
+        // Ignore failovers from before this process started, which are replayed from the metadata log at startup.
         if (!delta.promotions().isEmpty() && self != null && self.boot() == store.boot()) {
             delta.promotions().stream()
                     .filter(promotion -> promotion.to() == null || self.name().equals(promotion.to()))
@@ -115,7 +115,7 @@ public final class SafetyLog implements MetadataListener {
         });
     }
 
-    /** Whether this node reports on the queue. Every node reports on a leaderless queue. */
+    /** Whether this node logs warnings for the queue: its leader does, or every node if it has no leader. */
     private boolean shouldReport(@Nullable QueuePlacement queue) {
         return queue != null && (queue.leader() == null || queue.isLedBy(store.localNode()));
     }

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Plans the users, vhosts and permissions of a definitions file. Not thread-safe. */
+/** Plans the changes that import the users, vhosts and permissions of a definitions file. Not thread-safe. */
 final class AccessImportPlanner {
     private static final String PASSWORD_HASH = "password_hash";
 
@@ -46,12 +46,12 @@ final class AccessImportPlanner {
         this.random = random;
     }
 
-    /** @param importer the user who gets all permissions in new vhosts, unless the file sets others; may be null */
+    /** @param importer the user to grant full access to new vhosts, unless the file sets its permissions; or null */
     void planAll(@Nullable UserName importer) {
         DefinitionsImage before = plan.image();
         plan.planLastWins(file.entries("users"), this::planUser);
         plan.planLastWins(file.entries("vhosts"), this::planVhost);
-        // Planned sequentially, because a vhost's defaults may need a user created for an earlier vhost.
+        // One vhost at a time, because a vhost's default permissions may refer to a user created for an earlier one.
         file.entries("vhosts")
                 .forEach(vhostEntry -> plan.planEach(List.of(vhostEntry), entry -> addDefaults(entry, before)));
         plan.planLastWins(file.entries("permissions"), this::planPermission);
@@ -97,7 +97,7 @@ final class AccessImportPlanner {
         }
     }
 
-    /** Warns about a tag that resembles a known one. Any tag is valid, so a typo would silently grant nothing. */
+    /** Warns about a user tag that resembles a known tag. Any tag is valid, so a typo would go unnoticed. */
     private static void warnIfMistyped(ImportEntry entry, String tag) {
         String normalized = Normalizer.normalize(tag, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
@@ -129,7 +129,7 @@ final class AccessImportPlanner {
                 : user;
     }
 
-    /** Plans a vhost. Older versions export only its name, in which case its description and tags are kept. */
+    /** Plans a vhost's import. If the entry has only a name, as in old exports, the description and tags are kept. */
     private void planVhost(ImportEntry entry) {
         VhostName name = new VhostName(entry.addressableName());
         JsonNode description = vhostField(entry, "description");
@@ -166,7 +166,7 @@ final class AccessImportPlanner {
                 .forEach(change -> plan.addUpdate(entry, change));
     }
 
-    /** Reads a vhost field. RabbitMQ's HTTP API exports it at the top level, and its CLI under {@code metadata}. */
+    /** Reads a vhost field from the top level (RabbitMQ's HTTP export) or from {@code metadata} (its CLI export). */
     private static JsonNode vhostField(ImportEntry vhost, String field) {
         JsonNode json = vhost.json();
         return json.hasNonNull(field) ? json.path(field) : json.path("metadata").path(field);

@@ -32,7 +32,7 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
 
     private final ControlContext context;
 
-    /** API clients by address. Bound: one per address configured since this node started. */
+    /** HTTP clients for the active cluster's API. Holds one per address configured since this node started. */
     private final Map<ApiAddress, SourceClusterApi> clusters = new ConcurrentHashMap<>();
 
     public DefinitionSync(ControlContext context) {

@@ -155,10 +155,13 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    /** A queue older than its vhost's default queue type gets an explicit type, or an import would change it. */
+    /**
+     * Returns the arguments to export for a queue. If the vhost has a default queue type, the queue's type is made
+     * explicit, because an import would otherwise change the type of a queue that predates that default.
+     */
     private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
         Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
-        arguments.remove(DelayQueue.MARKER_ARGUMENT); // release 0.3.0 accepted it from clients
+        arguments.remove(DelayQueue.MARKER_ARGUMENT); // clients could set this argument in release 0.3.0
         if (queue.isDurable()
                 && !queue.isAutoDelete()
                 && image.vhostSettings(queue.name().vhost()).defaultQueueType() != null) {

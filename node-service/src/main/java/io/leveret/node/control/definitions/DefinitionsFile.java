@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The entries of one definitions file, or of several treated as one, for a single import. Not thread-safe. */
+/** The parsed entries of one or more definitions files that are imported together. Not thread-safe. */
 public final class DefinitionsFile {
     private static final List<String> CLUSTER_SECTIONS =
             List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
@@ -30,7 +30,7 @@ public final class DefinitionsFile {
     private boolean hasPolicyList;
     private boolean isFromLeveret;
 
-    /** @param targetVhost the vhost to import all objects into; null if each object names its own */
+    /** @param targetVhost the vhost to import all objects into; null to use each object's vhost field */
     DefinitionsFile(@Nullable VhostName targetVhost) {
         this.targetVhost = targetVhost;
     }
@@ -40,7 +40,7 @@ public final class DefinitionsFile {
         return new DefinitionsFile(null).add("", json);
     }
 
-    /** @param prefix prepended to each entry's location, to distinguish the files */
+    /** Adds a file's entries. {@code prefix} is prepended to their locations in the report, to identify the file. */
     DefinitionsFile add(String prefix, JsonNode json) {
         hasPolicyList |= json.has("policies");
         isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
@@ -77,8 +77,8 @@ public final class DefinitionsFile {
     }
 
     /**
-     * Skips queues with reserved names, which no client could declare. Restores and migrations keep them, because a
-     * server-named queue may hold messages.
+     * Marks queues with reserved names ("amq.") as skipped, since no client could declare them. Restores and migrations
+     * do not call this, because a server-named queue may hold messages.
      */
     DefinitionsFile skipReservedQueues() {
         entries("queues").stream()
@@ -87,7 +87,7 @@ public final class DefinitionsFile {
         return this;
     }
 
-    /** Whether the file has a policy list, as every export does. Without one, its queues' policies are unknown. */
+    /** Whether the file has a "policies" section, as exports do. If not, the policies of its queues are unknown. */
     boolean hasPolicyList() {
         return hasPolicyList;
     }

@@ -32,21 +32,22 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * A single import of definitions, which is planned without side effects and may then be applied. It adds and replaces
- * objects but never deletes any. Not thread-safe; blocks. Bound: {@value #MAX_IN_FLIGHT} proposals in flight.
+ * objects but never deletes any. At most {@value #MAX_IN_FLIGHT} metadata changes are in flight at a time. Blocking,
+ * and not thread-safe.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
-    /** Half of the node's limit on in-flight proposals, which leaves capacity for its other changes. */
+    /** Half of the node's limit on in-flight Raft proposals, so that other metadata changes can still proceed. */
     private static final int MAX_IN_FLIGHT = 512;
 
-    /** A lower limit for queues, which are much more expensive to create than other objects. */
+    /** Maximum number of queue declarations in flight. Queues cost much more to create than other objects. */
     private static final int MAX_QUEUES_IN_FLIGHT = 128;
 
-    /** Changes are idempotent, so they are retried to let a long import survive an election. */
+    /** Attempts per batch of changes. Changes are idempotent, and retries let an import survive a Raft election. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /** Caps a batch of queues at 1/n of those already declared, because a batch gets similar placements. */
+    /** Limits a batch to 1/n of the queues declared so far, because queues in one batch tend to get the same nodes. */
     private static final int BATCH_DIVISOR = 8;
 
     private final Definitions store;
@@ -62,7 +63,7 @@ public final class DefinitionsImport {
         this.review = review;
     }
 
-    /** @param importer the user who gets all permissions in new vhosts, or null */
+    /** Plans an import. {@code importer}, if not null, is granted all permissions in the vhosts that it creates. */
     public static DefinitionsImport plan(ControlContext context, DefinitionsFile file, @Nullable UserName importer) {
         ClusterImage cluster = Await.result(context.store().clusterUpToDate());
         Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
@@ -90,10 +91,10 @@ public final class DefinitionsImport {
     }
 
     /**
-     * Describes how the policies or mirrors of queues will differ from the source, and which policies cause the
+     * Describes how the policies or mirrors of queues will differ from the source cluster, and which policies cause the
      * difference. The result is an identity map keyed by each object's JSON.
      *
-     * @param sourceQueues the source's {@code /api/queues} response; a missing node if it was not queried
+     * @param sourceQueues the source cluster's {@code /api/queues} response, or {@code MissingNode} if not queried
      */
     public Map<JsonNode, String> policyDifferences(JsonNode sourceQueues) {
         Map<JsonNode, String> differences = new IdentityHashMap<>();
@@ -127,7 +128,7 @@ public final class DefinitionsImport {
         LOG.info("definitions from {} are imported: {}", source, report.summary());
     }
 
-    /** Applies all entries that are neither refused nor skipped, recording the author in events. */
+    /** Applies all entries that are neither refused nor skipped. The resulting events name {@code author} as user. */
     public DefinitionsImport apply(String author) {
         return apply(author, applied -> {});
     }
@@ -173,8 +174,8 @@ public final class DefinitionsImport {
     }
 
     /**
-     * Handles a rejected step. If the definitions would still allow the change, it hit a node limit that the remaining
-     * changes would also hit, so the import is aborted.
+     * Handles a change that the cluster rejected, normally by skipping its entry. If the change is valid for the
+     * current definitions, it must have hit a node limit that later changes would also hit, so the import is aborted.
      */
     private void onRefused(Step step, String reason) {
         if (PassiveGuard.refusalReason(step.change(), store.image()) != null) {
@@ -188,7 +189,7 @@ public final class DefinitionsImport {
         step.entry().skip("the cluster has changed during the import: " + reason);
     }
 
-    /** Submits the steps, and returns the reason for each rejected one, in step order. */
+    /** Submits the planned changes to the metadata store, and returns the reason for each rejection, in order. */
     private Map<Step, String> propose(List<Step> steps, String author) {
         Map<Step, String> refusals = new LinkedHashMap<>();
         List<CompletionStage<Outcome>> outcomes =

@@ -17,11 +17,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Exports and imports definitions: see {@code docs/reference/definitions.md}. */
+/** HTTP endpoints that export and import definitions. See {@code docs/reference/definitions.md}. */
 public final class DefinitionsResource {
     private final ResourceContext resources;
 
-    /** Imports in progress on this node. Bound: one per HTTP server thread. */
+    /** Imports in progress on this node. Holds at most one entry per HTTP server thread. */
     private final Map<ControlRequest, ImportProgress> activeImports = new ConcurrentHashMap<>();
 
     public DefinitionsResource(ResourceContext resources) {
@@ -61,7 +61,7 @@ public final class DefinitionsResource {
         return importAll(request, request.vhost());
     }
 
-    /** @param vhost the vhost to import all objects into; null if each object names its own */
+    /** @param vhost the vhost to import all objects into; null to use each object's vhost field */
     private HandlerResponse importAll(ControlRequest request, @Nullable VhostName vhost) {
         String node = resources.store().localNode().value();
         BiConsumer<Integer, Integer> progress =
@@ -99,7 +99,7 @@ public final class DefinitionsResource {
         if (!isDryRun) {
             plan.apply(request.author(), done -> progress.accept(done, plan.changeCount()))
                     .log("user '" + request.author() + "'");
-            // Objects that already existed were not submitted, and an earlier import of them may still be in progress.
+            // Wait for all nodes even if nothing was submitted: an earlier import may still be propagating.
             Await.result(resources.requireWritable().store().whenPropagated());
         }
         return includeReport ? HandlerResponse.ok(plan.report()) : HandlerResponse.noContent();

@@ -19,7 +19,7 @@ final class ImportEntry {
     private String location;
     private Result result = Result.UNCHANGED;
 
-    /** Creates an entry of the file section {@code kind}. A non-null {@code targetVhost} overrides its own vhost. */
+    /** Creates an entry for the file section {@code kind}. {@code targetVhost}, if set, overrides the JSON's vhost. */
     ImportEntry(String kind, String location, JsonNode json, @Nullable VhostName targetVhost) {
         this.kind = kind;
         this.location = location;
@@ -35,7 +35,7 @@ final class ImportEntry {
         return location;
     }
 
-    /** Returns a required string field. The exception omits the object, which may contain a password. */
+    /** Returns a required string field. Error messages do not quote the JSON, which may contain a password. */
     String requiredString(String field) {
         JsonNode value = json.path(field);
         if (!value.isString()) {
@@ -46,7 +46,7 @@ final class ImportEntry {
         return value.stringValue();
     }
 
-    /** Returns the object's name, and rejects one that could not be addressed in a URL later. */
+    /** Returns the object's name. Throws if the name contains a NUL character, which cannot be used in an API URL. */
     String addressableName() {
         String name = requiredString("name");
         if (name.indexOf('\0') >= 0) {
@@ -78,7 +78,7 @@ final class ImportEntry {
         return targetVhost != null ? targetVhost.value() : optionalString("vhost");
     }
 
-    /** Returns a key that identifies the object within its section. Not unique for bindings. */
+    /** Returns a key that identifies the object within its section of the file. Keys of bindings are not unique. */
     List<String> identity() {
         return List.of(
                 targetVhost == null ? optionalString("vhost") : "",
@@ -95,7 +95,7 @@ final class ImportEntry {
         };
     }
 
-    /** Records a result, unless a more significant one is already recorded. */
+    /** Records the entry's import result, unless a more severe result is already recorded. */
     void recordResult(Result newResult) {
         if (newResult.compareTo(result) > 0) {
             result = newResult;
@@ -106,7 +106,7 @@ final class ImportEntry {
         notes.add(note);
     }
 
-    /** Reports that the object is imported differently than written, unless it already existed or is omitted. */
+    /** Records that the import had to alter the object. Does nothing if the object is up to date or left out. */
     void markChanged(String description) {
         if (result != Result.UNCHANGED && !isOmitted()) {
             recordResult(Result.CHANGED);

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Adds notes to imported objects that are valid but may not behave as their author expects. Deterministic. */
+/** Adds warnings to the import report for objects that are valid but may not behave as expected. Deterministic. */
 final class ImportNotes {
     private static final String NO_STREAMS = "Leveret does not support streams";
     private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";

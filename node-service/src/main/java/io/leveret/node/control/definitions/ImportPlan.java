@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The changes that an import requires. Each is tried on a private copy of the image, using the cluster's rules, so all
- * results are known in advance and existing objects are never proposed. Deterministic. Not thread-safe.
+ * The changes that an import of definitions requires. Each change is first applied to a private copy of the cluster's
+ * definitions, so its result is known in advance and objects that already exist are not submitted again. Deterministic.
+ * Not thread-safe.
  */
 final class ImportPlan {
     private final List<List<Step>> rounds = new ArrayList<>();
     private DefinitionsImage image;
 
-    /** Index of the round that receives the current entry's next change. */
+    /** Index in {@link #rounds} of the batch to which the next change of the entry being planned is added. */
     private int round;
 
     /** A change, and the object in the file that requires it. */
@@ -35,12 +36,12 @@ final class ImportPlan {
         return image;
     }
 
-    /** Returns the steps in rounds. A step may depend on earlier rounds, but not on steps in its own round. */
+    /** Returns the changes in batches (rounds). A change may depend on earlier batches, but never on its own batch. */
     List<List<Step>> rounds() {
         return rounds;
     }
 
-    /** Plans entries that are independent of each other. The reader rejects an entry by throwing. */
+    /** Calls {@code reader} to plan each of the mutually independent entries. If it throws, the entry is refused. */
     void planEach(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
         int firstRound = rounds.size();
         for (ImportEntry entry : entries) {
@@ -55,7 +56,7 @@ final class ImportPlan {
         }
     }
 
-    /** Like {@link #planEach}, but if several entries have the same identity, only the last is used. */
+    /** Like {@link #planEach}, but if several entries define the same object, only the last is used. */
     void planLastWins(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
         Map<List<String>, ImportEntry> lastByIdentity = new HashMap<>();
         for (ImportEntry entry : entries) {

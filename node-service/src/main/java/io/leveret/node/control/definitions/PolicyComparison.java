@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Compares a queue's policy and mirrors in the source cluster and in this one, for one vhost. Deterministic. */
+/** Compares the policies and mirrors of a vhost's queues before and after an import from RabbitMQ. Deterministic. */
 final class PolicyComparison {
     private final PolicyGroup policies;
     private final PolicyGroup operatorPolicies;
     private final PolicyMatcher matcher;
     private final Set<NodeName> dataNodes;
 
-    /** Source and local policies of one kind. {@code field} names the applied policy in {@code /api/queues}. */
+    /** The regular or operator policies of both clusters. {@code field} is their JSON key in {@code /api/queues}. */
     private record PolicyGroup(
             String label, String field, SourcePolicies source, Map<String, PolicyDefinition> local) {}
 
@@ -51,8 +51,8 @@ final class PolicyComparison {
     }
 
     /**
-     * Describes the differences, their causes and how to avoid them, or returns null if there are none.
-     * {@code sourceQueue} is from the source's {@code /api/queues}, or a missing node if only a file is available.
+     * Describes how the queue's policy and mirrors change on import, why, and how to avoid it. Returns null if nothing
+     * changes. {@code sourceQueue} is the source cluster's {@code /api/queues} entry, or {@code MissingNode}.
      */
     @Nullable
     String describeDifference(QueueDefinition queue, JsonNode sourceQueue) {
@@ -84,7 +84,7 @@ final class PolicyComparison {
         return group.source.candidates(queue, sourceQueue.path(group.field).asString(""));
     }
 
-    /** Among tied policies, returns the one whose loss matters most: a mirroring policy, if there is one. */
+    /** Of policies with equal priority, returns a mirroring policy if there is one, since losing it matters most. */
     private static @Nullable PolicyDefinition mostSignificant(List<PolicyDefinition> candidates) {
         return candidates.stream()
                 .filter(policy -> policy.definition().containsKey(PolicyKeys.HA_MODE))
@@ -151,8 +151,8 @@ final class PolicyComparison {
     }
 
     /**
-     * Reports replicas that the queue would lose. A file does not record its cluster's size, so only nodes named in the
-     * policy and observed replicas can be compared.
+     * Reports replicas that the queue would lose on import. A definitions file does not record the source cluster's
+     * size, so this checks only the nodes named in the policy and the replicas listed in {@code sourceQueue}.
      */
     private void addMissingReplicas(List<String> sentences, @Nullable MirroringPolicy mirroring, JsonNode sourceQueue) {
         if (mirroring == null) {
@@ -190,7 +190,7 @@ final class PolicyComparison {
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }
 
-    /** Joins sentences into a note that continues a report line, so it starts in lower case and has no full stop. */
+    /** Joins sentences into one note. The note is appended to a report line, so it has no capital or final period. */
     private static String joinSentences(List<String> sentences) {
         StringBuilder text = new StringBuilder(sentences.get(0));
         sentences.stream()

@@ -38,7 +38,7 @@ final class PolicyReview {
         this.dataNodes = dataNodes;
     }
 
-    /** @param sourceQueues the source's {@code /api/queues} response; a missing node if only a file is available */
+    /** Returns warnings by entry. {@code sourceQueues} is RabbitMQ's {@code /api/queues}, or {@code MissingNode}. */
     Map<ImportEntry, String> notes(JsonNode sourceQueues) {
         Map<ImportEntry, String> notes = new HashMap<>();
         if (!file.hasPolicyList()) {
@@ -98,7 +98,7 @@ final class PolicyReview {
         }
     }
 
-    /** Also adds notes to the policies themselves, because many files contain no queues: clients declare them. */
+    /** Adds warnings to the policy entries too, because many files list no queues (clients declare them later). */
     private void addPolicyNotes(
             Map<ImportEntry, String> notes,
             VhostName vhost,
@@ -120,7 +120,7 @@ final class PolicyReview {
                 addNote(notes, entry, describeWiderScope(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
     }
 
-    /** Warns if the policy covers queues that RabbitMQ skips, or leaves future queues unmirrored. Null otherwise. */
+    /** Returns a warning if the imported policy applies to queue types for which RabbitMQ ignores it, or null. */
     private static @Nullable String describeWiderScope(
             ImportEntry entry,
             Map<String, PolicyDefinition> policies,
@@ -152,7 +152,7 @@ final class PolicyReview {
         return sentences.isEmpty() ? null : String.join(". ", sentences);
     }
 
-    /** Returns the name of a mirroring policy that the given policy outranks on classic queues, or null. */
+    /** Returns the name of a mirroring policy that {@code policy} would override on classic queues, or null. */
     private static @Nullable String findOutrankedMirrorPolicy(
             PolicyDefinition policy, Map<String, PolicyDefinition> policies) {
         if (!QueueType.CLASSIC.accepts(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {

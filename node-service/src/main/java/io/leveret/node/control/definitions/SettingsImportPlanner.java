@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Plans the parameters and policies of a definitions file. Not thread-safe. */
+/** Plans the changes that import the runtime parameters and policies of a definitions file. Not thread-safe. */
 final class SettingsImportPlanner {
     private static final String VHOST_LIMITS = "vhost-limits";
     private static final String VALUE = "value";
@@ -42,7 +42,7 @@ final class SettingsImportPlanner {
         this.notes = notes;
     }
 
-    /** Plans parameters and policies. Policies precede queues, so that queues are created with their mirrors. */
+    /** Plans parameters and policies. They are imported before queues, so that new queues start out mirrored. */
     void planBeforeQueues() {
         plan.planLastWins(file.entries("global_parameters"), this::planGlobalParameter);
         plan.planLastWins(parameters(false), this::planParameter);
@@ -52,7 +52,7 @@ final class SettingsImportPlanner {
                 entry -> plan.add(entry, new DefinitionChange.PutPolicy(readPolicy(entry, entry.json(), false))));
     }
 
-    /** Plans shovels. They follow queues, because a shovel would declare a missing queue with wrong arguments. */
+    /** Plans shovels. They are imported last, or they would declare missing queues with the wrong arguments. */
     void planAfterQueues() {
         plan.planLastWins(parameters(true), this::planShovel);
     }
@@ -104,8 +104,8 @@ final class SettingsImportPlanner {
     }
 
     /**
-     * Determines a parameter's author, so that an import never widens its permissions. Returns null, meaning the
-     * operator, for a new parameter that names no author.
+     * Returns the user whose permissions an imported parameter (such as a shovel) runs with, so that importing never
+     * widens them. Returns null, meaning full operator access, for a new parameter that names no author.
      */
     private @Nullable Creator resolveAuthor(ImportEntry entry, @Nullable ParameterDefinition current) {
         if (entry.json().hasNonNull(EXTERNAL_AUTHOR)) {
@@ -134,7 +134,7 @@ final class SettingsImportPlanner {
         return list.values().stream().map(element -> element.asString("")).toList();
     }
 
-    /** Plans the limits embedded in a vhost entry, unless the file also has them as a parameter. */
+    /** Plans the "limits" field of a vhost entry, unless the file also has a vhost-limits parameter for that vhost. */
     private void planVhostLimits(ImportEntry entry) {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
@@ -158,7 +158,7 @@ final class SettingsImportPlanner {
         return new DefinitionChange.PutParameter(ParameterResource.parse(vhost, component, name, value, null));
     }
 
-    /** Converts a list of pairs, which some versions export instead of an object. Other values are unchanged. */
+    /** Converts [key, value] pairs, as some RabbitMQ versions export them, to an object. Returns other JSON as is. */
     static JsonNode asObject(JsonNode value) {
         if (!value.isArray()
                 || !value.values().stream()

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Models how the source broker applies the policies, or operator policies, of one vhost. RabbitMQ skips a policy with a
- * key that the queue's type does not support, and breaks priority ties arbitrarily. Deterministic.
+ * Models how the broker that exported a definitions file applies a vhost's policies or operator policies. RabbitMQ
+ * ignores a policy with a key that the queue type does not support, and breaks ties arbitrarily. Deterministic.
  */
 final class SourcePolicies {
-    /** The {@code unsupported_policies} of RabbitMQ 3.13.7. {@code PolicyComparisonIT} checks both lists against it. */
+    /** Copied from {@code unsupported_policies} in RabbitMQ 3.13.7. {@code PolicyComparisonIT} verifies both sets. */
     private static final Set<String> UNSUPPORTED_FOR_CLASSIC = Set.of(
             PolicyKeys.MAX_AGE,
             PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
@@ -55,7 +55,7 @@ final class SourcePolicies {
     SourcePolicies(Collection<PolicyDefinition> policies, boolean isLeveret) {
         policies.forEach(policy -> byName.put(policy.name(), policy));
         this.isLeveret = isLeveret;
-        // With the keys removed, the matcher considers only pattern, apply-to and priority.
+        // Strip the policy definitions, so that matching uses only the pattern, apply-to and priority.
         this.matcher = new PolicyMatcher(
                 byName.values().stream()
                         .map(policy -> isLeveret ? policy : withoutKeys(policy))
@@ -68,7 +68,7 @@ final class SourcePolicies {
                 policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), Map.of());
     }
 
-    /** Parses a policy without validation, because a policy that is invalid here still applied at the source. */
+    /** Parses a policy without validation, because the source broker may have applied one that Leveret rejects. */
     static PolicyDefinition read(VhostName vhost, String name, JsonNode json) {
         return new PolicyDefinition(
                 vhost,
@@ -102,8 +102,8 @@ final class SourcePolicies {
     }
 
     /**
-     * Returns the policies that may apply to the queue: several only if priorities tie. {@code reportedName}, the
-     * policy that the running source reports, breaks a tie; it is empty if unknown.
+     * Returns the policies that may apply to the queue on the source broker; several only if their priorities tie.
+     * {@code reportedName} breaks a tie: it is the policy that the source broker reports, or empty if unknown.
      */
     List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()

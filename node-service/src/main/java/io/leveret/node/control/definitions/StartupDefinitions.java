@@ -86,7 +86,7 @@ public final class StartupDefinitions {
                 .collect(Collectors.toSet());
     }
 
-    /** Imports the definitions, waits until they apply, and logs the report. A failure lists all invalid objects. */
+    /** Imports the definitions, waits until they are applied, and logs the result. Throws if any object is invalid. */
     public void load(ControlContext context) throws IOException {
         try {
             DefinitionsImport plan = DefinitionsImport.plan(context, definitions, null);
@@ -99,7 +99,7 @@ public final class StartupDefinitions {
             if (e.status() != LIMIT_REACHED_STATUS) {
                 throw new IOException(path + ": " + e.reason());
             }
-            // Start anyway: an operator can only free capacity on a running node.
+            // A node limit was hit. Start anyway, because an operator can only free capacity on a running node.
             LOG.error("import of definitions from {} is incomplete: {}", path, e.reason());
         }
         if (!hasUsers()) {

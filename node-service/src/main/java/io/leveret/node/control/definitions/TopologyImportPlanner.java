@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Plans the queues, exchanges and bindings of a definitions file. Not thread-safe. */
+/** Plans the changes that import the queues, exchanges and bindings of a definitions file. Not thread-safe. */
 final class TopologyImportPlanner {
 
     private final ImportPlan plan;
@@ -58,7 +58,7 @@ final class TopologyImportPlanner {
         ImportNotes.checkQueueArguments(entry, queue);
     }
 
-    /** Parses a queue. The type argument overrides the {@code type} field, which overrides the vhost's default. */
+    /** Parses a queue. Its type comes from x-queue-type, else the {@code type} field, else the vhost's default. */
     private QueueDefinition queueDefinition(ImportEntry entry) {
         QueueName name = new QueueName(plan.requireVhost(entry), entry.requiredString("name"));
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
@@ -104,7 +104,7 @@ final class TopologyImportPlanner {
         declare(entry, new DefinitionChange.DeclareExchange(exchange), exists);
     }
 
-    /** Plans a declaration. Keeps a conflicting existing object, because replacing it could delete messages. */
+    /** Plans a declaration, or skips it if it conflicts with an existing object: replacing one could lose messages. */
     private void declare(ImportEntry entry, DefinitionChange change, boolean exists) {
         plan.add(
                 entry,

@@ -17,13 +17,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Blocks an HTTP server thread until a stage completes, and maps failures to HTTP errors. */
+/** Blocks an HTTP server thread until a {@code CompletionStage} completes, and maps failures to HTTP errors. */
 public final class Await {
     private static final long TIMEOUT_SECONDS = 25;
 
     private Await() {}
 
-    /** Waits for the result of a read-only operation, or of one whose outcome need not be checked. */
+    /** Waits for the stage and returns its value. For changes that may be refused, use {@link #outcome} instead. */
     public static <T> T result(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -42,7 +42,7 @@ public final class Await {
         return throwIfRefused(result(stage));
     }
 
-    /** Sleeps, and rejects the request if the node stops meanwhile. */
+    /** Sleeps. If interrupted by node shutdown, fails the HTTP request with 503. */
     public static void sleepMillis(long millis) {
         try {
             Pause.sleepMillis(millis);

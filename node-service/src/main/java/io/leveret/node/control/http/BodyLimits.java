@@ -13,7 +13,7 @@ import tools.jackson.core.JsonToken;
  * represent, and bodies too large for the heap. Deterministic.
  */
 final class BodyLimits {
-    /** An import uses about 100 bytes of heap per JSON token. */
+    /** Estimated heap usage per JSON token while definitions are being imported. */
     private static final int HEAP_BYTES_PER_TOKEN = 100;
 
     private BodyLimits() {}

@@ -24,7 +24,7 @@ public final class ControlApiException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** Creates a 400 error whose reason is a list, for cases in which clients expect that format. */
+    /** Creates a 400 error whose "reason" field is a JSON array, for endpoints where clients expect an array. */
     public static ControlApiException badRequest(List<String> reasons) {
         return new ControlApiException(400, "bad_request", reasons);
     }
@@ -50,7 +50,7 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(401, "not_authorised", "Login failed");
     }
 
-    /** Maps an auth backend outage to 502. Not 503, because this node is healthy and another would fail too. */
+    /** Maps an auth backend outage to 502. A 503 would cause a retry on another node, which would fail as well. */
     static ControlApiException of(BackendUnavailableException outage) {
         return new ControlApiException(502, "auth_backend_unavailable", String.valueOf(outage.getMessage()));
     }
@@ -72,7 +72,7 @@ public final class ControlApiException extends RuntimeException {
         } else if (e instanceof BackendUnavailableException outage) {
             return of(outage);
         }
-        // Names and definitions reject invalid values with this exception, and its message is meant for users.
+        // Constructors of names and definitions throw IllegalArgumentException with a message meant for users.
         return e instanceof IllegalArgumentException ? badRequest(String.valueOf(e.getMessage())) : null;
     }
 

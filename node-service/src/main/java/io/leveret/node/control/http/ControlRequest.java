@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  * A control API request whose signature has been verified.
  *
  * @param pathParams the decoded values of the route's path variables
- * @param login the calling user; null for the operator, who has full access
+ * @param login the calling user; null for the operator's CLI, which has full access
  * @param memory the memory reservation for this request and its response
  */
 public record ControlRequest(
@@ -25,12 +25,12 @@ public record ControlRequest(
         RequestMemory memory) {
     private static final String OPERATOR = "rmq-cli";
 
-    /** Returns the user name under which a change is recorded in events. */
+    /** Returns the user name to record in the events that this request causes. */
     public String author() {
         return login == null ? OPERATOR : login.user().value();
     }
 
-    /** Returns the calling user if internal permissions apply to that user, otherwise null. */
+    /** Returns the calling user if the internal user database holds that user's permissions, otherwise null. */
     public @Nullable UserName permissionHolder() {
         return login != null && login.hasInternalPermissions() ? login.user() : null;
     }
@@ -39,7 +39,7 @@ public record ControlRequest(
         return Objects.requireNonNull(pathParams.get(variable), () -> "the route has no {" + variable + "}");
     }
 
-    /** Returns the vhost in the path. An invalid name causes a 404, like an unknown one. */
+    /** Returns the vhost named in the request path. An invalid name results in a 404, as an unknown vhost does. */
     public VhostName vhost() {
         try {
             return new VhostName(pathParam("vhost"));

@@ -14,7 +14,7 @@ import org.springframework.boot.web.server.WebServerException;
 
 /** The HTTP server on the control port. Serves the control API and the health probes. */
 public final class ControlServer implements AutoCloseable {
-    /** Connection limit. It must fit into the file descriptors that the AMQP server leaves free. */
+    /** Maximum number of HTTP connections. Must fit within the file descriptors that the AMQP server leaves free. */
     private static final int MAX_SOCKETS = 400;
 
     private static final int MAX_HEADER_BYTES = AuthenticatedUser.External.TICKET_MAX + (8 << 10);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control API, which {@code docs/internals/control-api.md} describes. It reads the raw request line, because the
- * signature covers it and names may contain any character. It runs on the threads of the HTTP server, which may block.
+ * Serves the control API (see {@code docs/internals/control-api.md}). Parses the raw request URI itself, because the
+ * request signature covers it and object names may contain any character. Runs on HTTP server threads, and may block.
  */
 public final class ControlServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
@@ -36,11 +36,11 @@ public final class ControlServlet extends HttpServlet {
     /** Maximum body size. The definitions of a large cluster take a few megabytes. */
     private static final int MAX_BODY_BYTES = 64 << 20;
 
-    /** Bodies up to this size need no reservation, so logins and queries still work during a large import. */
+    /** Bodies up to this size bypass the memory quota, so that logins and queries still work during a large import. */
     private static final int SMALL_BODY_BYTES = 4 << 10;
 
     private static final int UNAUTHORIZED = 401;
-    /** Body limit for older clients, which send no digest, so the body must be read before the signature check. */
+    /** Body size limit for older clients. They send no digest header, so their body is read before authentication. */
     private static final int MAX_UNVERIFIED_BYTES = 64 << 10;
 
     private final transient RequestGuard guard;
@@ -189,7 +189,7 @@ public final class ControlServlet extends HttpServlet {
 
     private static String percentDecode(String text) {
         try {
-            // In a path a plus sign has no special meaning.
+            // URLDecoder would turn "+" into a space, but in a URL path it is a literal plus sign.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("invalid percent-encoding in the path or query");

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * TLS settings of the control API. {@code material} is null if this node does not offer TLS. If {@code isRequired},
- * this node refuses to call nodes that do not offer it.
+ * this node refuses to call nodes that do not offer TLS.
  */
 public record ControlTls(@Nullable TlsMaterial material, boolean isRequired) {
     public static final ControlTls NONE = new ControlTls(null, false);

@@ -92,7 +92,7 @@ public final class Json {
 
     /** Converts a JSON object to an ordered map, which is empty if the value is not an object. */
     @SuppressWarnings("NullAway")
-    public // a JSON null is a valid value here, and validators refuse it where necessary
+    public // JSON nulls are kept as map values; callers' validators reject them where necessary
     static Map<String, Object> toMap(JsonNode json) {
         Map<String, Object> map = new LinkedHashMap<>();
         json.properties().forEach(entry -> map.put(entry.getKey(), toValue(entry.getValue())));

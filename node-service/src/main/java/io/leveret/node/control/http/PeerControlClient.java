@@ -23,7 +23,7 @@ public final class PeerControlClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Marks a request as forwarded, because the node that first received it records it in the timeline. */
+    /** Header that marks a request as forwarded, so that only the first node records it in the audit timeline. */
     private static final Map<String, String> VIA_NODE = Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
 
     private final SignedClient client;
@@ -43,7 +43,7 @@ public final class PeerControlClient {
     /** A response from another node. {@code isTls} is true if it was received over TLS. */
     public record PeerControlResponse(int status, byte[] body, boolean isTls) {}
 
-    /** @param path the encoded path after {@code /control}, with its query */
+    /** Sends a request to a node. {@code path} is the URL-encoded path after {@code /control}, including the query. */
     public CompletionStage<PeerControlResponse> request(
             ClusterImage image, NodeName node, String method, String path, byte[] body) {
         MemberAddress address = image.addresses().get(node);
@@ -72,7 +72,7 @@ public final class PeerControlClient {
                 .exceptionallyCompose(e -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(e))));
     }
 
-    /** Names the target in a network error. Preserves {@link ConnectException}, which proves nothing was sent. */
+    /** Adds the target node to a network error's message. A {@link ConnectException} (nothing sent) keeps its type. */
     private Throwable withTarget(String target, Throwable cause) {
         if (!(cause instanceof IOException)) {
             return cause;

@@ -6,7 +6,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
-/** Serves unauthenticated health probes, with the same paths and responses as Spring Actuator in the admin. */
+/** Serves unauthenticated health probes, with the same paths and responses as the admin server's Spring Actuator. */
 final class ProbeServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 

@@ -13,7 +13,7 @@ import java.util.Map;
  * Nonces are kept for twice the allowed clock skew; older replays fail the age check. Thread-safe.
  */
 public final class RequestGuard {
-    /** Maximum number of stored nonces; further requests are refused. Normal clients send fewer in two minutes. */
+    /** Maximum number of stored nonces; beyond it, requests are refused. Far above two minutes of normal traffic. */
     private static final int MAX_NONCES = 200_000;
 
     private static final int MIN_NONCE_LENGTH = 16;
@@ -33,7 +33,7 @@ public final class RequestGuard {
         this.clock = clock;
     }
 
-    /** Rejects a request that is unsigned, stale or replayed. The caller must verify the body's claimed digest. */
+    /** Rejects a request that is unsigned, stale or replayed. The caller must check the body against the digest. */
     void check(ControlSignature.Request request, String digest, String requestSignature) {
         long now = clock.currentTimeMillis();
         long sentAtMillis = parseTimestamp(request.millis());
@@ -56,14 +56,14 @@ public final class RequestGuard {
         }
     }
 
-    /** Returns the id of this process, which must be included in every response. */
+    /** Returns this process's random id. Every response carries it, so that clients can sign requests for it. */
     String receiverId() {
         return receiverId;
     }
 
     /**
-     * Returns the response headers that vouch for this node's TLS certificates. They are sent only for a misdirected
-     * request, whose signature was valid, so unauthenticated callers never get them.
+     * Returns a header with HMACs of this node's TLS certificates, which lets a caller with the cluster secret trust
+     * them. Sent only in the "misdirected" response to a validly signed request, so never to unauthenticated callers.
      */
     Map<String, String> voucherHeaders(String nonce) {
         List<String> vouchers = tls.certificates().stream()

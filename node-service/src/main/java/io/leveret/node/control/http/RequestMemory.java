@@ -2,9 +2,9 @@ package io.leveret.node.control.http;
 
 import io.leveret.node.runtime.MessagePool;
 
-/** The memory reservation for one request's body and response, taken before the bytes are read. Thread-safe. */
+/** Reserves memory for one HTTP request's body and response before the bytes are read. Thread-safe. */
 public record RequestMemory(MessagePool.Share share) {
-    /** Accounts for the copies of a body: raw bytes, JSON tree, strings and response. */
+    /** Multiplier for reservations. A body is held in memory as raw bytes, a JSON tree, strings and the response. */
     private static final int COPIES_PER_BODY = 4;
 
     /**

@@ -44,7 +44,7 @@ public final class Routes {
         }
     }
 
-    /** @param path such as {@code queues/{vhost}/{queue}}; if two paths match, the one that was added first is used */
+    /** Adds a route with a path such as {@code queues/{vhost}/{queue}}. If two routes match, the first added wins. */
     public Routes add(String method, String path, Handler handler) {
         routes.add(new Route(method, List.of(path.split("/")), handler));
         return this;

@@ -16,17 +16,18 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a login for transport between the admin and the nodes: an internal user as its name, any other as a ticket
- * encrypted with the cluster secret. A ticket is too long to be mistaken for a user name. Thread-safe.
+ * Encodes an authenticated user for requests between the admin server and the nodes. An internal user is sent by name,
+ * and an external user as a "ticket" encrypted with the cluster secret. A ticket is too long to be mistaken for a user
+ * name. Thread-safe.
  */
 public final class Tickets {
     private static final byte[] NO_ASSOCIATED_DATA = {};
-    /** Content is padded to a multiple of this size, which also hides the length of a password. */
+    /** A ticket's plaintext is padded to a multiple of this size, which also hides the length of the password. */
     private static final int BLOCK_BYTES = 256;
 
     private final AesGcm cipher;
 
-    /** @param password used to revalidate the login; null if not needed */
+    /** A decrypted ticket. {@code password} is used to revalidate the login, and is null if that is not needed. */
     public record Ticket(Login login, @Nullable String password) {
         @Override
         public String toString() {
@@ -54,12 +55,12 @@ public final class Tickets {
         return mac.doFinal(salt);
     }
 
-    /** Encodes the login as a user name or ticket, for a request to another node. */
+    /** Encodes a login for a request to another node: as the user name if internal, else as an encrypted ticket. */
     public String encodeCaller(Login login) {
         return login.isInternal() ? login.user().value() : encrypt(new Ticket(login, null));
     }
 
-    /** Decodes a user name or ticket. */
+    /** Inverse of {@link #encodeCaller}: accepts either a plain user name or an encrypted ticket. */
     public Login decodeCaller(String caller) {
         return ShortString.fits(caller)
                 ? new Login(new UserName(caller))

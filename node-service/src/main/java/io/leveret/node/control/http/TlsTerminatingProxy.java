@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves both TLS and plain HTTP on the control port, because load balancer probes and the previous release support
  * only plain HTTP. Tomcat cannot serve both on one port, so this proxy terminates TLS and relays to a
- * {@link ControlServer} on loopback, which also closes idle connections. Runs on its own event loop. Bound:
+ * {@link ControlServer} on loopback, which also closes idle connections. Runs on its own event loop. Holds at most
  * {@link #MAX_SOCKETS} connections, each with one write buffer.
  */
 public final class TlsTerminatingProxy implements AutoCloseable {
@@ -69,7 +69,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
 
     private void onAccepted(Channel client) {
         Channel listener = client.parent();
-        // At the limit, further clients wait in the kernel's accept queue.
+        // At the connection limit, stop accepting. Further clients wait in the kernel's accept queue.
         listener.config().setAutoRead(++connectionCount < MAX_SOCKETS);
         client.closeFuture().addListener(closed -> listener.config().setAutoRead(--connectionCount < MAX_SOCKETS));
         ChannelFuture backendConnect = new Bootstrap()

@@ -20,11 +20,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the messages and clients that remain in this cluster when migrating back. */
+/** Finds the messages and clients that remain in this cluster while a migration is rolled back to RabbitMQ. */
 final class LocalBacklogScanner {
     private LocalBacklogScanner() {}
 
-    /** @throws MigrationException if a node does not respond, because it may still have clients */
+    /** @throws MigrationException if a node does not respond, since that node may still have connected clients */
     static MigrationBacklog scan(ClusterView cluster) throws MigrationException {
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS), ClusterView.Selection.ALL);

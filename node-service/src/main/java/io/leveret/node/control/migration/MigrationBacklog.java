@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The non-exclusive queues and the clients left in the cluster being migrated from, in either direction. */
+/** The non-exclusive queues and the clients that remain in the cluster that a migration or its rollback drains. */
 record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients) {
     private static final int MAX_LISTED_QUEUES = 5;
 
@@ -25,7 +25,7 @@ record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients
         }
     }
 
-    /** Returns the reason why the cluster cannot be stopped yet, or null if it can. */
+    /** Returns why the cluster being drained cannot be shut down yet, or null if no messages or clients remain. */
     static @Nullable String blockingReason(List<MovingQueue> queues, int clients) {
         List<String> reasons = new ArrayList<>();
         List<MovingQueue> nonEmpty = queues.stream()

@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Copies definitions that are created during a migration, in the direction of the migration. Runs on one node only. Not
- * thread-safe; blocks the calling thread.
+ * Copies definitions created during a migration from the cluster being drained to the other cluster. Runs on one node
+ * only. Not thread-safe; blocks the calling thread.
  */
 public final class MigrationDefinitionSync {
     private static final String DEFINITIONS_PATH = "/api/definitions";
@@ -32,7 +32,7 @@ public final class MigrationDefinitionSync {
 
     private final ControlContext context;
     private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(List.of());
-    /** Identifies the migration and direction being synchronised, to detect when either changes. */
+    /** Start time and direction of the migration being synchronised, used to detect a new or reversed migration. */
     private List<Object> currentKey = List.of();
 
     public MigrationDefinitionSync(ControlContext context) {
@@ -53,7 +53,7 @@ public final class MigrationDefinitionSync {
         List<Object> key = List.of(migration.startedAtMillis(), migration.isReverse());
         if (!key.equals(currentKey)) {
             currentKey = key;
-            // Copy back only topology: users and policies could weaken the old cluster's security or alter its queues.
+            // On rollback, copy only topology. Users and policies could weaken RabbitMQ's security or alter queues.
             changeFilter = new DefinitionChangeFilter(
                     migration.isReverse() ? DefinitionChangeFilter.TOPOLOGY_KINDS : DefinitionChangeFilter.ALL_KINDS);
         }
@@ -86,7 +86,7 @@ public final class MigrationDefinitionSync {
         JsonNode local = Json.parse(DefinitionsExport.toJson(context.store().image(), context.version()));
         JsonNode source = migration.isReverse() ? local : remote;
         ObjectNode toCopy = changeFilter.selectChanges(source, migration.isReverse() ? remote : local);
-        // The read may have been slow, and nothing may be added once the migration has ended or reversed.
+        // Fetching definitions can be slow. Copy nothing if the migration has ended or been reversed meanwhile.
         Migration current = context.store().image().internal().migration();
         if (current == null || current.isReverse() != migration.isReverse()) {
             return List.of();

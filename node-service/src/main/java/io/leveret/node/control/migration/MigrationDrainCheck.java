@@ -20,19 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies that the cluster being migrated from is empty. A broker does not count the messages held by a bridge, so the
- * final count is taken with all bridges closed. Not thread-safe; blocks the calling thread.
+ * Verifies that the cluster being migrated from is empty. Queue lengths exclude messages in transit on the migration's
+ * bridges, so the final count is taken with all bridges closed. Not thread-safe; blocks the caller.
  */
 final class MigrationDrainCheck {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDrainCheck.class);
     private static final String SUSPENSION_PATH = "node/migration/suspension";
     private static final String SYNC_PATH = "node/migration/follow";
-    /** Bridges resume automatically after this time, in case the requesting node has failed. */
+    /** Suspended migration bridges resume after this time, in case the node that suspended them has failed. */
     private static final Duration MAX_SUSPENSION = Duration.ofMinutes(2);
 
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(12);
     private static final long POLL_INTERVAL_MILLIS = 100;
-    /** Allows several counts, because the remote broker briefly keeps listing a closed connection. */
+    /** Limit on checks for remaining messages and clients. RabbitMQ briefly keeps listing a closed connection. */
     private static final int MAX_COUNT_ATTEMPTS = 4;
 
     private final ResourceContext resources;
@@ -90,10 +90,10 @@ final class MigrationDrainCheck {
                         view.queues(), ignoreClients ? 0 : view.clients().size());
     }
 
-    /** Passes the final view to the action if no messages or clients remain, and rejects the request otherwise. */
+    /** Runs {@code action} on the final migration status if no messages or clients remain, and throws otherwise. */
     HandlerResponse finishIfEmpty(
             Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> action) {
-        // Check before closing the bridges, because the resulting requeue counts against delivery limits.
+        // Check first with the bridges open: closing them requeues messages, which counts against delivery limits.
         rejectIfBlocked(blockingReason(status.view(migration, false), ignoreClients));
         List<NodeName> otherNodes = resources.cluster().otherLiveNodes();
         syncDefinitions();
@@ -115,8 +115,8 @@ final class MigrationDrainCheck {
     }
 
     /**
-     * Waits for two consecutive empty counts. Queues are counted one by one, so a single pass can miss a message that
-     * is being dead-lettered.
+     * Waits until the old cluster is found empty twice in a row. Queues are counted one by one, so a single pass can
+     * miss a message that is being dead-lettered from one queue to another.
      */
     private MigrationView confirmEmpty(Migration migration, boolean ignoreClients) {
         boolean wasEmpty = false;

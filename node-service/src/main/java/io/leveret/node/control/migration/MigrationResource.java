@@ -79,7 +79,7 @@ public final class MigrationResource {
                 .add("DELETE", "migration", request -> finish(request, status, drainCheck));
     }
 
-    /** Data read from the source cluster. Queues and listeners are missing nodes if only a file was given. */
+    /** Data read from the source cluster. With only a definitions file, queues and listeners are MissingNodes. */
     private record SourceSnapshot(
             JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> loginFindings) {
         static SourceSnapshot ofFile(JsonNode file) {
@@ -121,7 +121,7 @@ public final class MigrationResource {
         return resources.cluster().image().definitions();
     }
 
-    /** Builds the report from the pre-migration {@code image}, adding the {@code errors} of an applied import. */
+    /** Builds a migration report. {@code image} is the state before the import, and {@code errors} are its failures. */
     private MigrationReport report(
             SourceSnapshot snapshot,
             DefinitionsImage image,
@@ -183,7 +183,7 @@ public final class MigrationResource {
         return migration;
     }
 
-    /** Stores the migration. Its links then run with the permissions of the calling user. */
+    /** Stores the migration in the cluster metadata. Its bridges then run with the calling user's permissions. */
     private void save(ControlRequest request, Migration migration) {
         resources.submit(new DefinitionChange.SetMigration(
                 migration.withAuthor(resources.creator(request, permissions -> List.of()))));
@@ -207,7 +207,7 @@ public final class MigrationResource {
             }
             List<String> brokers = brokerAddresses(request, api);
             if (brokers.stream().anyMatch(uri -> uri.indexOf('_', uri.lastIndexOf('@')) >= 0 || uri.contains("?"))) {
-                // Releases without this flag fail on an underscore in a host name, and misparse a query string.
+                // Releases that predate this feature flag mishandle underscores in host names, and query strings.
                 resources.requireFeature(Feature.DISK_RECOVERY);
             }
             List<Map<String, Object>> deferred = new ArrayList<>();
@@ -225,7 +225,7 @@ public final class MigrationResource {
         }
     }
 
-    /** Whether the author is still an administrator. If not, the links stop until the migration is started again. */
+    /** Whether the migration's author is still an administrator. If not, transfers stop until it is restarted. */
     static boolean isAuthorAdmin(Migration migration, DefinitionsImage image) {
         Creator author = migration.author();
         return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);
@@ -251,8 +251,8 @@ public final class MigrationResource {
     }
 
     /**
-     * Moves the parameters that are deferred until the migration ends into {@code deferred}, and returns the rest of
-     * the file. Reuses the JSON nodes, because errors are looked up by their identity.
+     * Returns the definitions file without the parameters that must not be imported until the migration ends, and adds
+     * those to {@code deferred}. JSON nodes are not copied, because errors are looked up by node identity.
      */
     private static JsonNode extractDeferred(JsonNode file, List<Map<String, Object>> deferred) {
         ObjectNode remaining = Json.MAPPER.createObjectNode();
@@ -269,8 +269,8 @@ public final class MigrationResource {
     }
 
     /**
-     * Publishes a test message at the source for a link to transfer, because a link's status alone proves little.
-     * Called before the migration is stored, so that a failure leaves none in progress.
+     * Publishes a test message on the source cluster, to verify end to end that the migration transfers messages.
+     * Called before the migration is stored, so that a failure here does not leave a migration in progress.
      */
     private static QueueName sendTestMessage(SourceClusterApi api, SourceSnapshot snapshot) throws MigrationException {
         String vhost = snapshot.definitions.path("vhosts").path(0).path("name").asString("");
@@ -313,7 +313,7 @@ public final class MigrationResource {
             Interruption.restore();
             throw new MigrationException("this node is shutting down. Run 'leveretctl migrate status' on another one");
         } finally {
-            // The test queue at the source expires once its link has closed.
+            // Delete the local test queue. The source cluster's copy expires once it has no consumer.
             Await.result(resources.vhost(queue.vhost()).deleteQueue(queue.value(), false, false, ""));
         }
     }
@@ -348,7 +348,7 @@ public final class MigrationResource {
                 migration, request.flag("ignore-clients"), view -> complete(request, migration, view, null));
     }
 
-    /** @param warning describes what may remain in the old cluster; null if it is verified to be empty */
+    /** Ends the migration. {@code warning} says what may remain in the old cluster, or is null if verified empty. */
     private HandlerResponse complete(
             ControlRequest request, Migration migration, MigrationView view, @Nullable String warning) {
         JsonNode file = Json.MAPPER.valueToTree(
@@ -364,8 +364,8 @@ public final class MigrationResource {
     }
 
     /**
-     * Returns the deferred parameters. Includes those saved at the start, because an operator may have had to delete
-     * them at the source to stop their consumers.
+     * Returns the parameters, such as shovels, to import when the migration ends. Includes those saved at its start,
+     * because an operator may have had to delete them on the source cluster to stop their consumers.
      */
     private static Collection<Map<String, Object>> deferredParameters(Migration migration, MigrationView view) {
         List<Map<String, Object>> parameters = new ArrayList<>(migration.deferredParameters());

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a migration's progress, by combining the bridges of all nodes with the remaining backlog. */
+/** Reports a migration's progress, from the status of its bridges on all nodes and the messages left to move. */
 final class MigrationStatus {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -52,7 +52,7 @@ final class MigrationStatus {
         return resources.context().bridges();
     }
 
-    /** Returns the status of this node's migration bridges. Their unacknowledged messages count as remaining. */
+    /** Returns the status of this node's migration bridges. Unacknowledged messages count as not yet moved. */
     List<MovingQueue> localLinks() {
         List<MovingQueue> rows = new ArrayList<>();
         for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
@@ -91,7 +91,7 @@ final class MigrationStatus {
         return bridges().migrationSync().errors();
     }
 
-    /** Queries all nodes and the remote cluster. For {@code isFinalCheck}, see {@link RemoteBacklogScanner}. */
+    /** Collects the status from all nodes and the remote cluster. {@code isFinalCheck} requests exact counts. */
     MigrationView view(Migration migration, boolean isFinalCheck) {
         String displayAddress = "";
         String error = null;
@@ -119,7 +119,7 @@ final class MigrationStatus {
                 resources.cluster().collectAll(syncErrors(), "/node/migration/faults", String.class));
     }
 
-    /** Returns one row for each queue that has a bridge or exists in the cluster being migrated from. */
+    /** Returns one status row per queue that is being transferred or exists in the cluster being migrated from. */
     private List<MovingQueue> rows(Migration migration, List<QueueBacklog> backlogs, @Nullable String error) {
         ClusterImage image = resources.cluster().image();
         Map<List<String>, MovingQueue> links = new HashMap<>();
@@ -137,7 +137,7 @@ final class MigrationStatus {
         List<MovingQueue> rows = new ArrayList<>();
         for (QueueBacklog backlog : backlogs) {
             MovingQueue link = links.remove(List.of(backlog.vhost(), backlog.name()));
-            // This cluster's own counts include unacknowledged messages.
+            // Add the bridge's unacked messages, except on rollback, where the local counts already include them.
             long unacked = link == null || migration.isReverse() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
             rows.add(withBacklog(link == null ? rowWithoutLink(image, backlog) : link, backlog, unacked));
         }

@@ -45,7 +45,7 @@ final class RemoteBacklogScanner {
     private final RemoteConnections connections;
     private final boolean isFinalCheck;
 
-    /** @param isFinalCheck whether the bridges are closed, so all consumers are clients and lengths must be exact */
+    /** @param isFinalCheck true once migration bridges are closed: all consumers are clients, and counts are exact */
     RemoteBacklogScanner(
             Migration migration, SourceClusterApi api, RemoteConnections connections, boolean isFinalCheck) {
         this.migration = migration;
@@ -54,7 +54,7 @@ final class RemoteBacklogScanner {
         this.isFinalCheck = isFinalCheck;
     }
 
-    /** @param bridgeEndpoints supplies the current connections of this cluster's bridges */
+    /** @param bridgeEndpoints supplies this cluster's own connections to the remote one, which are not clients */
     MigrationBacklog scan(Supplier<List<Endpoint>> bridgeEndpoints) throws MigrationException {
         // List clients first, so that the last messages of a client that disconnects meanwhile are counted.
         List<Endpoint> before = bridgeEndpoints.get();
@@ -99,7 +99,7 @@ final class RemoteBacklogScanner {
         }
     }
 
-    /** Down queues are skipped, because RabbitMQ would take a minute to reject the query for each. */
+    /** Whether the queue's node is down. Such queues are not queried, because RabbitMQ takes a minute to fail each. */
     private static boolean isDown(JsonNode queue) {
         return text(queue, "state").equals("down");
     }
@@ -110,8 +110,8 @@ final class RemoteBacklogScanner {
     }
 
     /**
-     * Verifies that a queue is really empty, since AMQP does not report unacknowledged messages. The bridge of an
-     * auto-delete queue keeps its consumer.
+     * Verifies that a queue with no ready messages is really empty, since AMQP does not report unacknowledged ones. An
+     * auto-delete queue may have one consumer, because the migration's own consumer stays attached to it.
      */
     private static QueueBacklog verifiedBacklog(
             RemoteQueueInspector inspector, JsonNode queue, QueueLength length, boolean hasClients) {
@@ -144,10 +144,10 @@ final class RemoteBacklogScanner {
     }
 
     /**
-     * Returns the listed connections, excluding those of the bridges. Bridges are identified by port, because RabbitMQ
-     * lists no connection names without statistics. Behind NAT or a load balancer no port matches, so one plausible
-     * connection is removed per bridge. The bridges' endpoints are sampled just {@code before} and {@code after} the
-     * listing.
+     * Returns the remote cluster's connections, excluding those opened by the migration's bridges. These are identified
+     * by port, because RabbitMQ reports no connection names when statistics are disabled. Behind NAT or a load balancer
+     * no port matches, so one plausible connection is removed per bridge. {@code before} and {@code after} are the
+     * bridges' endpoints just before and after the connections were listed.
      */
     static List<RemainingClient> clients(JsonNode listed, List<Endpoint> before, List<Endpoint> after) {
         List<JsonNode> remaining = new ArrayList<>(listed.values());
@@ -181,7 +181,7 @@ final class RemoteBacklogScanner {
                 : text(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
     }
 
-    /** Returns the client's address, falling back to the connection name, {@code client:port -> broker:port}. */
+    /** Returns the client's address. If absent, parses it from the connection name, {@code client -> broker}. */
     private static String peerAddress(JsonNode connection) {
         return connection.path("peer_port").isNumber()
                 ? text(connection, "peer_host") + ":" + text(connection, "peer_port")

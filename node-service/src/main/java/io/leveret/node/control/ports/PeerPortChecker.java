@@ -34,8 +34,8 @@ record PeerPortChecker(
     private static final int MAX_REASON_LENGTH = 400;
 
     /**
-     * The result of calling the peer's control API. {@code error} is empty on success. If unknown, {@code hasTls} is
-     * null and {@code state}, that of the peer's process, is empty.
+     * The result of calling the peer's control API. {@code error} is empty on success. If the call failed,
+     * {@code hasTls} is null and {@code state} (the state of the peer's process) is empty.
      */
     private record ApiResult(String error, @Nullable Boolean hasTls, String state) {}
 
@@ -129,7 +129,7 @@ record PeerPortChecker(
                 + ". LEVERET_TLS_CLUSTER must be the same on all nodes";
     }
 
-    /** Truncates and sanitises a reason, which may quote an untrusted certificate. */
+    /** Truncates an error message and replaces control characters, because it may quote an untrusted certificate. */
     private static String sanitizeForLog(String reason) {
         return reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)).replaceAll("\\p{Cc}", "?");
     }

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks the ports of all peers. Needs neither a majority nor a running broker. Thread-safe; methods block for a few
- * seconds at most. Bound: one check in flight per peer, shared by concurrent callers.
+ * Checks that the inter-node ports of all peers are reachable, even without a majority or a running broker. Methods
+ * block for a few seconds at most. Thread-safe: concurrent callers share one in-flight check per peer.
  */
 public final class PortCheck {
     private static final String LOCAL_CHECK_PATH = "node/process/unreachable-ports";
@@ -46,7 +46,7 @@ public final class PortCheck {
                         request -> HandlerResponse.ok(checkFromAllNodes()));
     }
 
-    /** Returns the peers selected by the query, which lets a caller skip hosts that are known to be down. */
+    /** Returns the peers named in the "peers" query parameter, or all. Lets a caller skip hosts known to be down. */
     private List<PeerPortChecker> peers(ControlRequest request) {
         String names = request.query().get("peers");
         if (names == null) {
@@ -58,7 +58,7 @@ public final class PortCheck {
                 .toList();
     }
 
-    /** Returns the other members or, on a new node, the nodes that it is trying to contact. */
+    /** Returns a checker for each other cluster member or, before this node has joined, each node it contacts. */
     List<PeerPortChecker> peers() {
         DiscoveryResponse localInfo;
         try {
@@ -102,7 +102,7 @@ public final class PortCheck {
         return failures;
     }
 
-    /** Fetches a peer's own results. Empty if the request fails, as it does for releases before 1.1.0. */
+    /** Has a peer run the port check from its side. Returns an empty list on failure, as with releases before 1.1.0. */
     private CompletableFuture<List<UnreachablePorts>> fetchResults(MemberAddress peer) {
         return CompletableFuture.completedFuture(peer.control())
                 .thenCompose(address -> client.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))

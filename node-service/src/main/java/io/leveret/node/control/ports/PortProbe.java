@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a test connection, which sends no application data. Only {@code FAILED} has a reason. */
+/** The result of a test connection to a port. {@code reason} is empty unless {@code kind} is {@code FAILED}. */
 record PortProbe(Kind kind, String reason) {
     private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -29,7 +29,7 @@ record PortProbe(Kind kind, String reason) {
         return new PortProbe(Kind.FAILED, reason);
     }
 
-    /** Connects on its own thread, so that a hung port delays no other probe. A null handshake means no TLS. */
+    /** Probes a port on a new thread, so that a hung port delays no other probe. Skips TLS if handshake is null. */
     static CompletableFuture<PortProbe> start(String host, int port, @Nullable TlsHandshakeProbe handshake) {
         CompletableFuture<PortProbe> result = new CompletableFuture<>();
         try (BlockingThread thread = new BlockingThread("port-probe", result::completeExceptionally)) {

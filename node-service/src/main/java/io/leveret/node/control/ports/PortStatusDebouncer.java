@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Logs the status of a peer's ports once two consecutive checks agree, so that a starting or stopping node does not
- * cause a line for every step. Deterministic. Not thread-safe. Bound: two results per peer.
+ * Logs a change in the reachability of a peer's ports only once two consecutive checks agree, so that a starting or
+ * stopping node does not flood the log. Holds two results per peer. Deterministic. Not thread-safe.
  */
 final class PortStatusDebouncer {
     private final Consumer<String> warningLog;

@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** One line of {@code recorded-routes.txt}; that file documents the fields. Deterministic. */
+/** Describes how calls to one API route are audited. Parsed from {@code recorded-routes.txt}, which documents it. */
 record AuditedRoute(String topic, String verb, String kind, String name, String state) {
     static final String BODY = "body";
 
     private static final Pattern VARIABLE = Pattern.compile("\\{([a-z_]+)}");
     private static final int COLUMNS = 6;
 
-    /** Larger bodies are not parsed again just to extract a name. */
+    /** Maximum size of a request body that is parsed a second time to extract object names for the audit entry. */
     private static final int MAX_BODY_BYTES = 256 << 10;
 
     private static final Map<String, String> VERBS = Map.of(

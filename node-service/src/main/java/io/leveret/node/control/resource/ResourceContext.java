@@ -70,7 +70,7 @@ public final class ResourceContext {
         return context().store();
     }
 
-    /** Returns the caller's permissions in a vhost. A missing vhost causes a 404, not an authorisation error. */
+    /** Returns the caller's permissions. If the request's vhost does not exist, fails with 404 rather than 401. */
     public PermissionChecker permissions(ControlRequest request) {
         if (request.login() != null
                 && context().store().image().vhost(request.vhost()) == null
@@ -80,12 +80,12 @@ public final class ResourceContext {
         return clusterPermissions(request);
     }
 
-    /** Returns the caller's permissions without checking that the vhost exists. */
+    /** Returns the caller's permissions, for requests that name no vhost or whose vhost need not exist. */
     public PermissionChecker clusterPermissions(ControlRequest request) {
         return permissionsOf(request.login());
     }
 
-    /** Returns a permission checker that blocks while it queries a backend. A null login means the operator. */
+    /** Returns a permission checker that blocks on auth backends. A null login (the CLI) has full access. */
     public PermissionChecker permissionsOf(@Nullable Login login) {
         return login == null
                 ? new PermissionChecker(context().permissions(), null)
@@ -93,8 +93,8 @@ public final class ResourceContext {
     }
 
     /**
-     * Returns the caller as the author of something that runs later, or null for the operator. For a user of an
-     * external backend, {@code scopeResolver} computes the scopes to store.
+     * Returns the identity to store with a background task, such as a shovel, so that it runs with the caller's
+     * permissions. Null for the CLI. {@code scopeResolver} computes the scopes to store for an external user.
      */
     public @Nullable Creator creator(ControlRequest request, Function<PermissionChecker, List<String>> scopeResolver) {
         Login login = request.login();
@@ -114,12 +114,12 @@ public final class ResourceContext {
         return new ClusterView(context(), peers);
     }
 
-    /** Submits a change as the caller. Fails up front without a majority, so the client may retry elsewhere. */
+    /** Submits a metadata change as the calling user. Fails fast with 503 if this node has no majority. */
     public Outcome submit(ControlRequest request, DefinitionChange change) {
         return Await.outcome(requireWritable().store().submit(change, request.author()));
     }
 
-    /** Submits a change as the internal user. */
+    /** Submits a metadata change that is attributed to the broker's internal user rather than to the caller. */
     public Outcome submit(DefinitionChange change) {
         return Await.outcome(requireWritable().store().submit(change));
     }
@@ -151,7 +151,7 @@ public final class ResourceContext {
         return vhost(name).asUser(request.author());
     }
 
-    /** Returns the cluster image, or rejects the request with 404 if the vhost does not exist. */
+    /** Returns the current cluster metadata, or rejects the request with 404 if the vhost does not exist. */
     public ClusterImage requireVhost(VhostName vhost) {
         ClusterImage image = cluster().image();
         if (image.definitions().vhost(vhost) == null) {

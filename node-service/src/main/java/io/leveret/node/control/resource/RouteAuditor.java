@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Records the changes made through this node's API in the timeline. The admin and the CLI make all changes this way,
- * and each request yields one entry, however many objects it changes. Thread-safe.
+ * Records changes made through this node's control API in the timeline, the cluster's audit log. This covers all
+ * changes by the admin UI and the CLI. Each request yields one entry, however much it changes. Thread-safe.
  */
 public final class RouteAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(RouteAuditor.class);
@@ -90,7 +90,7 @@ public final class RouteAuditor {
         return request.login() == null ? Author.CLI : Author.ADMIN;
     }
 
-    /** Captures the state of an object before and after one request. */
+    /** Builds the audit entry for one request, from the state of the affected object before and after it. */
     private final class Recording {
         private final AuditedRoute route;
         private final ControlRequest request;
@@ -108,8 +108,8 @@ public final class RouteAuditor {
             this.before = route.state().equals(AuditedRoute.BODY) ? null : captureState();
         }
 
-        /** Returns the current state of the object, or null if it does not exist. */
-        @SuppressWarnings("IllegalCatch") // failing to read an object must not prevent changing or deleting it
+        /** Returns the JSON of the object that the request affects, or null if that object does not exist. */
+        @SuppressWarnings("IllegalCatch") // a failure to read the object for auditing must not fail the request
         private @Nullable JsonNode captureState() {
             if (route.state().isEmpty()) {
                 return null;
@@ -133,7 +133,7 @@ public final class RouteAuditor {
         }
 
         void finish(int status, String reason) {
-            // Nothing was changed, and the caller may retry on another node.
+            // A 503 is not audited, because nothing was changed and the caller may retry on another node.
             if (status == UNAVAILABLE) {
                 return;
             }
@@ -151,7 +151,7 @@ public final class RouteAuditor {
                     ? new Result(Result.DONE, passwordNote(after), toRedactedJson(before), toRedactedJson(after))
                     : new Result(
                             outcome, String.valueOf(ParameterRedactor.redact(reason)), toRedactedJson(before), null);
-            // Tools repeat identical requests, and those must not push real changes out of the timeline.
+            // Record no-op requests under another topic: tools repeat them, which would evict real changes.
             boolean isChange = isSuccess && (after == null || after.equals(NOT_STORED) || !after.equals(before));
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
@@ -165,7 +165,7 @@ public final class RouteAuditor {
                     List.of());
         }
 
-        /** Returns a note if the password changed, which the redacted states cannot show. */
+        /** Returns a note for the audit entry if the password changed, since the recorded hashes are redacted. */
         private @Nullable String passwordNote(@Nullable JsonNode after) {
             return before == null
                             || after == null

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The components of the running broker that the control API uses. {@code voters} supplies the nodes that count towards
- * the majority, and {@code settings} has the variables in effect, without secrets.
+ * the Raft majority, and {@code settings} holds the effective configuration, without secrets.
  */
 public record ControlContext(
         MetadataStore store,
@@ -76,7 +76,7 @@ public record ControlContext(
 
         boolean isSuspended();
 
-        /** Closes or reopens the AMQP listeners, leaving connections open. Throws if a port is in use. */
+        /** Stops or resumes accepting AMQP connections. Existing ones stay open. Throws if a port is in use. */
         void setSuspended(boolean isSuspended);
     }
 
@@ -90,15 +90,15 @@ public record ControlContext(
         /** Sets the free disk space below which the disk alarm is raised. */
         void setDiskLimitBytes(long bytes);
 
-        /** Sets the disk limit as a fraction, or a multiple, of the machine's memory. */
+        /** Sets the minimum free disk space as a fraction or multiple of the machine's memory. */
         void setDiskLimitFraction(double fraction);
     }
 
-    /** Controls the placement of queues. */
+    /** Controls which nodes host each queue's leader and mirrors. */
     public interface Planner {
         /**
-         * Spreads replicas and leaders evenly by weight; queues with weight 0 stay. Completes when the moves are
-         * planned, and they continue in the background.
+         * Spreads replicas and leaders evenly across the nodes by queue weight. Queues of weight 0 are not moved. The
+         * stage completes once the moves are planned; they then run in the background.
          */
         CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas);
 
@@ -118,7 +118,7 @@ public record ControlContext(
          */
         CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target);
 
-        /** Returns the reason for each queue whose mirrors this node's planner failed to place. */
+        /** Returns the queues whose mirrors this node failed to assign to nodes, each with the error message. */
         Map<QueueName, String> failures();
     }
 }

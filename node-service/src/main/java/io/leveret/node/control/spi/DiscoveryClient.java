@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
 /** Client for the requests that a node sends to other nodes when it joins or leaves a cluster. Thread-safe. */
 public final class DiscoveryClient {
     public static final String PATH = "node/process/cluster";
-    /** Kept short, so that a frozen node does not delay the responses of the others. */
+    /** Request timeout. Kept short, so that one frozen node does not hold up a query of all nodes. */
     private static final long TIMEOUT_SECONDS = 5;
 
     private final PeerControlClient peers;
@@ -61,14 +61,14 @@ public final class DiscoveryClient {
     }
 
     /**
-     * Sends a discovery request to a control address (host:port). Completes within a few seconds. The cause of a
-     * failure is an {@link IllegalStateException} whose message is meant for operators.
+     * Queries the node at {@code peer} (host:port) for its cluster id and members. Completes within a few seconds. The
+     * cause of a failure is an {@link IllegalStateException} whose message is meant for operators.
      */
     public CompletableFuture<DiscoveryResponse> discover(String peer) {
         return discover(peer, "");
     }
 
-    /** Like {@link #discover}, but the node relays the request to the given member of its cluster. */
+    /** Like {@link #discover}, but {@code peer} relays the request to the given member of its cluster. */
     public CompletableFuture<DiscoveryResponse> discoverVia(String peer, NodeName member) {
         return discover(peer, "?of=" + PercentEncoding.encode(member.value()));
     }
@@ -94,7 +94,7 @@ public final class DiscoveryClient {
                 : Causes.describe(cause);
     }
 
-    /** Fetches the cluster's record of this node from a peer. Empty if the peer is not serving or times out. */
+    /** Fetches this node's membership status as the majority sees it. Empty if the peer has no majority or is down. */
     public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
             String peer, MemberAddress self, String clusterId) {
         String path = queryPath("standing", self, clusterId);
@@ -107,7 +107,7 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** Fetches a peer's own record of this node, whatever the peer's state. Empty if the request times out. */
+    /** Fetches what a peer, even a stopped one, has recorded locally about this node. Empty if it does not respond. */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
             String peer, MemberAddress self, String clusterId) {
         return CompletableFuture.completedFuture(peer)

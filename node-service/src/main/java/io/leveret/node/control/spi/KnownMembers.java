@@ -4,5 +4,5 @@ import io.leveret.model.view.MemberView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One process's view of itself and the other members. {@code cluster} is its cluster's id, or null if it has none. */
+/** The cluster membership as one node sees it. {@code cluster} is the cluster id, or null if the node has none. */
 public record KnownMembers(@Nullable String cluster, MemberView self, List<MemberView> others) {}

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The current certificates of a TLS listener. {@code file} is the chain file or key store, and the expiry times follow
- * the chain, the node's own certificate first. {@code caFile} is empty if clients need no certificate.
+ * The current certificates of a TLS listener. {@code file} is the chain file or key store. {@code expiryTimes} is in
+ * chain order, starting with the node's certificate. {@code caFile} is empty if clients need no certificate.
  */
 public record ListenerCertificates(
         String protocol,

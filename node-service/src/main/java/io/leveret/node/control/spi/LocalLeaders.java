@@ -20,19 +20,19 @@ public interface LocalLeaders {
     /** Starts or resumes synchronising a queue's mirrors. Completes with false if this node is not the leader. */
     CompletionStage<Boolean> synchronise(QueueName queue);
 
-    /** Stops synchronising; mirrors keep what they have. Completes with false if this node is not the leader. */
+    /** Stops synchronising a queue's mirrors, keeping what was copied. Yields false if this node is not the leader. */
     CompletionStage<Boolean> cancelSync(QueueName queue);
 
-    /** Traces the next message until it is confirmed, for a few seconds at most. Fails if the leader is not local. */
+    /** Traces the queue's next publish until it is confirmed, for a few seconds at most. Fails on a non-leader. */
     CompletionStage<MessageTrace> traceNext(QueueName queue);
 
-    /** Returns the progress of the mirrors, and of the leader if it lacks messages. Empty unless this node leads. */
+    /** Returns how far each replica lags, including the leader if it lacks messages. Empty on a non-leader. */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrorProgress(QueueName queue);
 
-    /** Reads a page without consuming messages. Fails unless this node leads the queue in the cursor's epoch. */
+    /** Reads a page of messages without consuming them. Fails unless this node is the leader in the cursor's epoch. */
     CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor);
 
-    /** Appends saved messages. Fails unless this node leads the queue in the placement's epoch. */
+    /** Appends messages from a backup to the queue. Fails unless this node is its leader in the given epoch. */
     CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page);
 
     /** Returns the newest messages, oldest first, without consuming them. Fails if this node is not the leader. */
@@ -42,7 +42,7 @@ public interface LocalLeaders {
     @Nullable
     SerialExecutor eventLoop(QueuePlacement queue);
 
-    /** Returns the failures of local replicas, leaders or mirrors, that are broken or have lost messages. */
+    /** Returns an error for each local replica (leader or mirror) that has failed or lost messages. */
     List<QueueFault> faults();
 
     /**

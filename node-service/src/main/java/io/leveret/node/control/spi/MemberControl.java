@@ -17,35 +17,34 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalStateException} if the node's state does not allow them.
  */
 public interface MemberControl {
-    /** Returns this node's discovery response. Throws if it is neither in a cluster nor searching for one. */
+    /** Returns this node's name, cluster id and members. Throws if it is neither in a cluster nor joining one. */
     DiscoveryResponse discoveryResponse();
 
-    /** Returns this process's local view of the members. Works in any state. */
+    /** Returns the cluster members as this node sees them. Works even if the broker is not running. */
     KnownMembers knownMembers();
 
-    /** Returns the feature flags that a node must support to join this one. */
+    /** Returns the feature flags that another node must support to join this node's cluster. */
     List<String> requiredFeatures();
 
     /** Determines whether a reset leaves the cluster first, and what happens to messages that no other node has. */
     enum ResetMode {
-        /** Leaves the cluster, and sets the messages aside. */
+        /** Leaves the cluster, and keeps messages that no other node has on disk for manual recovery. */
         SAVING,
-        /** Leaves the cluster, and deletes the messages. */
+        /** Leaves the cluster, and deletes the messages that no other node has. */
         DISCARDING,
         /** Deletes all messages without notifying the cluster. */
         FORCED
     }
 
-    /** The outcome of a reset. The remaining cluster has lost the {@code deletedQueues}, which were not mirrored. */
+    /** The outcome of a node reset. {@code deletedQueues} had no mirror, so the cluster lost them with this node. */
     record ResetResult(List<QueueName> deletedQueues, List<SetAsideQueue> setAside) {}
 
-    /** Leaves the cluster and clears the data. Throws, and keeps it, if the broker is not stopped or cannot leave. */
+    /** Leaves the cluster and clears the node's data. Throws, keeping the data, if the broker runs or cannot leave. */
     ResetResult reset(ResetMode mode);
 
     /**
-     * Resets this node, so that its next start joins the cluster of the node at the control address (host:port).
-     * Returns empty, and changes nothing, if it is already a member. Throws like {@link #reset}, or if that node does
-     * not respond.
+     * Resets this node, so that its next start joins the cluster of the node at the control address (host:port). Does
+     * nothing and returns empty if already a member. Throws like {@link #reset}, or if that node does not respond.
      */
     Optional<ResetResult> join(String controlAddress, ResetMode mode);
 
@@ -61,7 +60,7 @@ public interface MemberControl {
     /** Like {@link NodeControl#forceBoot}, but the next start also removes the given node from the cluster. */
     void forgetOffline(NodeName node);
 
-    /** Renames the node in its stored data, for the next process to use. Throws with the reason if it cannot. */
+    /** Changes the node name in the stored data, effective when the process restarts. Throws if not possible. */
     void rename(NodeName newName);
 
     /**
@@ -70,12 +69,12 @@ public interface MemberControl {
      */
     void onPeerRequest(NodeName node, String clusterId, @Nullable String controlAddress);
 
-    /** Returns the cluster's record of the requester. Throws unless this node is serving as part of a majority. */
+    /** Returns the requesting node's membership status. Throws unless this node is running with a majority. */
     MajorityReport majorityReport(NodeName requester);
 
-    /** Returns this process's own record of the requesting node. Works in any state. */
+    /** Returns what this node has recorded locally about the requesting node. Works even if the broker is stopped. */
     PeerStartupReport peerReport(NodeName requester);
 
-    /** Returns the report of this node's last forced boot, or of its last rejoin after one. */
+    /** Reports what happened to each queue in this node's last force_boot, or when it last rejoined after one. */
     ForceBootReport forceBootReport();
 }

@@ -9,7 +9,7 @@ public interface NodeControl {
     @Nullable
     ControlContext context();
 
-    /** {@code starting}, {@code running}, {@code paused}, {@code stopping}, {@code leaving} or {@code stopped}. */
+    /** Returns the broker's state: "starting", "running", "paused", "stopping", "leaving" or "stopped". */
     String state();
 
     /** Starts the broker and blocks until it is running. Throws {@link IllegalStateException} if it cannot start. */

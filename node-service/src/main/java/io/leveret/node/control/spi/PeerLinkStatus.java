@@ -10,7 +10,7 @@ public interface PeerLinkStatus {
     /** Returns the live nodes whose link is flapping, or has been disconnected for longer than a reconnect takes. */
     Set<NodeName> brokenPeers();
 
-    /** Whether this node has links to a majority of the voters, ignoring brief interruptions. */
+    /** Whether this node is connected to a majority of the voting nodes, ignoring brief interruptions. */
     boolean reachesMajority();
 
     /** Whether a local publisher or consumer uses a queue whose leader is one of the {@link #brokenPeers}. */

@@ -16,13 +16,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies this node's configured defaults to a vhost that it creates. They become ordinary definitions, so all nodes
- * agree on them regardless of their own settings. A null {@code queueType} means classic. Thread-safe.
+ * Applies this node's configured defaults (users, limits, policies) to a new vhost. They are stored as ordinary
+ * definitions, so all nodes agree on them whatever their settings. A null {@code queueType} is classic. Thread-safe.
  */
 public record VhostInitializer(@Nullable String queueType, VhostDefaults defaults) {
     private static final int SALT_BYTES = 4;
 
-    /** Returns the changes to apply after the vhost is created. A user who already exists only gets permissions. */
+    /** Returns the changes that set up a new vhost. A default user who already exists is only granted permissions. */
     public List<DefinitionChange> initialChanges(VhostName vhost, Predicate<UserName> userExists, Randomness random) {
         List<DefinitionChange> changes = new ArrayList<>();
         if (queueType != null) {

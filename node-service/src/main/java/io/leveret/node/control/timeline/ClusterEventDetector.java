@@ -27,19 +27,19 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives timeline events from metadata changes.
+ * Derives events for the cluster's timeline, such as failovers, from changes to the cluster metadata.
  *
- * <p>A single command changes a node and all its queues. Every running node reports the resulting event, under the same
- * id. Planned moves and synchronisations span many commands, which can only be grouped into an event by timing, so only
- * one node reports those.
+ * <p>A node going up or down is a single metadata command that also covers its queues. Every running node reports that
+ * event, under the same id. Leader moves and synchronisations span many commands, which can only be grouped by timing,
+ * so only one node reports those.
  *
- * <p>Deterministic. Not thread-safe. Bound: the queues that moved or synchronised within {@link #MAX_BURST_MILLIS}.
+ * <p>Holds only the queues that changed within {@link #MAX_BURST_MILLIS}. Deterministic. Not thread-safe.
  */
 final class ClusterEventDetector {
     static final long QUIET_MILLIS = 5_000;
     static final long MAX_BURST_MILLIS = 300_000;
 
-    /** An applied metadata command, with the images before and after it. */
+    /** An applied metadata command, with snapshots of the cluster metadata before and after it. */
     record AppliedCommand(ClusterDelta delta, ClusterImage before, ClusterImage after, long timeMillis) {}
 
     record Event(String id, long order, long timeMillis, ClusterEvent kind, NodeName node, List<QueueSet> queues) {}
@@ -70,13 +70,13 @@ final class ClusterEventDetector {
         this.nextOrder = nextOrder;
     }
 
-    /** Whether a command can contribute to an event. Declarations and deletions cannot. */
+    /** Whether a metadata change can contribute to a timeline event. Declaring or deleting a queue cannot. */
     static boolean isRelevant(ClusterDelta delta) {
         return !delta.nodes().isEmpty()
                 || delta.placements().stream().anyMatch(change -> change.before() != null && change.after() != null);
     }
 
-    /** Processes a command, and returns the events that it completes. {@code nowMillis} is monotonic. */
+    /** Processes a metadata command, and returns the events that are ready to report. The time is monotonic. */
     List<Event> onCommand(AppliedCommand command, long nowMillis) {
         // Ignore commands replayed while catching up after a start or a partition, because their real time is unknown.
         if (!isRunningIn(command.before()) && !isRunningIn(command.after())) {
@@ -148,7 +148,7 @@ final class ClusterEventDetector {
                         queue.isExclusive(), queue.isDurable(), queue.isAutoDelete(), queue.arguments());
     }
 
-    /** Creates an event. Its id includes the store id, because another cluster uses the same indexes. */
+    /** Creates an event. Its id includes the node's store id, because log indexes are not unique across clusters. */
     private Event createEvent(AppliedCommand command, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
         ClusterNode recorded = command.after().node(node) == null
                 ? command.before().node(node)
@@ -202,7 +202,7 @@ final class ClusterEventDetector {
                 effects.computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
-            // Wait for all abandoned replicas: a former mirror merges first, but the old leader may have the messages.
+            // Report a merge only when no diverged replica is left: the old leader may be last and hold the messages.
             if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
                 effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);
@@ -211,8 +211,8 @@ final class ClusterEventDetector {
     }
 
     /**
-     * Picks the reporting node: the last one to start, which a rolling upgrade has already reached. Avoids the subject,
-     * which may be stopping.
+     * Picks the node that reports an event: the most recently started one, which runs the newer release during a
+     * rolling upgrade. Avoids {@code subject}, the node that the event concerns, because it may be stopping.
      */
     private static @Nullable NodeName chooseReporter(ClusterImage image, NodeName subject) {
         return image.nodes().values().stream()
@@ -227,7 +227,7 @@ final class ClusterEventDetector {
         return !bursts.isEmpty();
     }
 
-    /** Turns bursts that have gone quiet or lasted too long into events. Queues that no longer exist are omitted. */
+    /** Returns one event per burst of related changes that has ended or timed out, omitting deleted queues. */
     List<Event> drainFinishedBursts(ClusterImage image, long nowMillis) {
         List<Event> events = new ArrayList<>();
         for (Key key : List.copyOf(bursts.keySet())) {

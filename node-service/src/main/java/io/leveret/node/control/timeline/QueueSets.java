@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Summarises the queues of a timeline entry by vhost, so that each user sees only their own vhosts. Deterministic. */
+/** Groups the queues affected by a timeline event by vhost, so that they can be filtered per user. Deterministic. */
 final class QueueSets {
     static final int MAX_SETS = 100;
     private static final int MAX_NAMES = 5;
 
-    /** Only this many sets list queue names. The rest have just a count. */
+    /** Only this many queue groups per event include sample queue names. The rest have only a count. */
     private static final int MAX_SETS_WITH_NAMES = 20;
 
     private QueueSets() {}

@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the timeline: see docs/operating/timeline.md. It is not stored in the Raft log, so it accepts
- * entries without a majority, and its failures never affect the broker. Thread-safe. Callers that must not block hand
- * their work to a worker thread. Bound: {@link TimelineLog}, and {@link #MAX_QUEUED_TASKS} tasks.
+ * This node's copy of the timeline, the cluster's audit and event log (see docs/operating/timeline.md). It is not
+ * stored in Raft, so it accepts entries without a majority, and its failures never affect the broker. Thread-safe.
+ * Callers that must not block queue their work for a worker thread, up to {@link #MAX_QUEUED_TASKS} tasks.
+ * {@link TimelineLog} limits the number of entries held.
  */
 public final class Timeline implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
@@ -53,7 +54,7 @@ public final class Timeline implements AutoCloseable {
             NodeClock clock,
             Randomness randomness) {}
 
-    /** An entry's sort order and time, assigned before its action takes effect. */
+    /** The sort key and timestamp of a timeline entry, assigned before the recorded action takes effect. */
     public record Position(long order, long timeMillis) {}
 
     private final Dependencies deps;
@@ -66,7 +67,7 @@ public final class Timeline implements AutoCloseable {
     private final ClusterEventDetector detector;
     private final Worker worker;
 
-    // Owned by the worker.
+    // Accessed only by the worker thread.
     private long nextPullMillis;
     private long nextSaveMillis;
 
@@ -129,7 +130,7 @@ public final class Timeline implements AutoCloseable {
         record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), List.of()));
     }
 
-    /** Records an alarm of this node. Never blocks. */
+    /** Records that a resource alarm on this node was raised or cleared. Never blocks. */
     public void recordAlarm(ClusterEvent kind) {
         long time = deps.clock().currentTimeMillis();
         enqueue(() -> {
@@ -146,7 +147,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** @param cursor the {@link TimelinePage#next} of the previous page; any other value returns the first page */
+    /** Returns the page after a {@link TimelinePage#next} cursor. An unrecognised cursor returns the first page. */
     public TimelinePage pageAfter(String cursor) {
         String sequence = cursor.startsWith(cursorPrefix) ? cursor.substring(cursorPrefix.length()) : "";
         TimelineLog.Slice slice = log.readAfter(sequence.matches("[0-9]{1,18}") ? Long.parseLong(sequence) : 0);
@@ -157,14 +158,14 @@ public final class Timeline implements AutoCloseable {
         return log.newestFirst();
     }
 
-    /** Queues a task. Tasks only pile up in a disk stall, and can be dropped: other nodes record the same events. */
+    /** Queues a task. Drops it if the queue is full (a disk stall), since other nodes record the same events. */
     private void enqueue(Runnable task) {
         if (tasks.offer(task)) {
             worker.wakeUp();
         }
     }
 
-    /** Called on the thread that applies the metadata. */
+    /** Passes metadata changes to the worker thread. Runs on the thread that applies them, so it must not block. */
     private final class MetadataObserver implements MetadataListener {
         private ClusterImage previousImage = store.cluster();
 
@@ -243,7 +244,7 @@ public final class Timeline implements AutoCloseable {
                 : Math.max(MIN_STEP_DELAY_NANOS, TimeUnit.MILLISECONDS.toNanos(nextPullMillis - nowMillis()));
     }
 
-    /** Pulls only once this process is up, because until then its metadata may list nodes that left long ago. */
+    /** Fetches missed entries from peers, but only once this node has rejoined: its member list is stale before. */
     private void pull() {
         ClusterNode localNode = store.cluster().node(store.localNode());
         if (localNode != null && localNode.boot() == store.boot()) {

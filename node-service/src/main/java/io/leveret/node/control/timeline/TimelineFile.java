@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Persists the timeline: see docs/internals/formats.md. Other nodes have copies, so corrupt lines are skipped. Failed
- * writes are retried. Blocking, and not thread-safe. Bound: {@link #MAX_BYTES} on disk, plus one page.
+ * Persists the timeline (see docs/internals/formats.md). Corrupt lines are skipped, as other nodes have copies, and
+ * failed writes are retried. The file is compacted at {@link #MAX_BYTES}. Blocking, and not thread-safe.
  */
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
-    /** Twice the capacity of the three topics, so that the file is rarely rewritten. */
+    /** File size that triggers a rewrite. Twice the size of the three in-memory topics, so that rewrites are rare. */
     static final int MAX_BYTES = 6 * TimelineLog.MAX_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;
@@ -43,7 +43,7 @@ final class TimelineFile {
         this.log = log;
     }
 
-    /** Adds the stored entries to the log, which must be empty. */
+    /** Reads the file's entries into the in-memory {@link TimelineLog}, which must be empty. */
     void load() {
         try (InputStream in = Files.newInputStream(path)) {
             String text = new String(in.readNBytes(2 * MAX_BYTES), StandardCharsets.UTF_8);
@@ -89,7 +89,7 @@ final class TimelineFile {
         }
     }
 
-    /** Writes the entries that were added to the log since the last call. */
+    /** Writes the entries that were added to the in-memory {@link TimelineLog} since the last call. */
     void save() {
         try {
             TimelineLog.Slice slice = log.readAfter(savedSequence);

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A node's timeline entries, in memory. Logs that receive the same entries converge, regardless of arrival order.
- * Deterministic. Thread-safe. Bound: {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic.
+ * Holds a node's timeline entries in memory, up to {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic. Logs that
+ * receive the same entries converge, regardless of arrival order. Deterministic. Thread-safe.
  */
 final class TimelineLog {
     static final int MAX_ENTRIES = 2_000;
@@ -31,7 +31,7 @@ final class TimelineLog {
     /** @param sequence the entry's local sequence number, in order of arrival */
     private record StoredEntry(TimelineEntry entry, long sequence, int bytes) {}
 
-    /** @param last the sequence number of the last entry, or the requested one if the slice is empty */
+    /** A page of entries. {@code last} is the sequence number to resume after, unchanged if the page is empty. */
     record Slice(List<TimelineEntry> entries, long last, boolean hasMore) {}
 
     private static final class Topic {
@@ -45,7 +45,7 @@ final class TimelineLog {
     private long lastSequence;
     private long lastOrder;
 
-    /** Assigns a new entry's sort order, after all known entries, even those from a clock that is ahead. */
+    /** Returns a sort key for a new entry: its timestamp, raised if needed to sort after every existing entry. */
     synchronized long nextOrder(long timeMillis) {
         lastOrder = Math.max(timeMillis, lastOrder + 1);
         return lastOrder;

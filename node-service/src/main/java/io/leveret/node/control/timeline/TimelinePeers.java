@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates timeline entries between nodes. New entries are pushed immediately, and each node pulls missed entries
- * from all the others. Release 1.0.0 responds to both with 404. Thread-safe. Bound: one pull per node.
+ * Replicates timeline entries between nodes. New entries are pushed immediately, and missed ones are pulled, with at
+ * most one pull in flight per peer. Nodes of release 1.0.0 respond to both requests with 404. Thread-safe.
  */
 final class TimelinePeers {
     private static final Logger LOG = LoggerFactory.getLogger(TimelinePeers.class);

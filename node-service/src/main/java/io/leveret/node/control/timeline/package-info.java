@@ -1,4 +1,4 @@
-/** The cluster's timeline: each node records its own requests and events, and copies those of the others. */
+/** The timeline, an audit and event log. Each node records its own entries and replicates those of the others. */
 @NullMarked
 package io.leveret.node.control.timeline;
 

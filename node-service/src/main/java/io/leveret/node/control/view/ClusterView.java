@@ -46,11 +46,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** This node's view of the cluster: the metadata, and the reports of the live nodes. */
+/** Gives API handlers a cluster-wide view: the cluster metadata, and statistics collected from the live nodes. */
 public final class ClusterView {
     /** Nodes that do not respond within this time are omitted from listings. */
     private static final long REPORT_TIMEOUT_MILLIS = 3_000;
-    /** How long to wait for current metadata before falling back to the local image. */
+    /** How long to wait for up-to-date cluster metadata before falling back to this node's local copy. */
     private static final long METADATA_TIMEOUT_MILLIS = 1_000;
 
     private final ControlContext context;
@@ -61,7 +61,7 @@ public final class ClusterView {
         this.peers = peers;
     }
 
-    /** Selects the queues to report and, for each metric group, the window of history samples. */
+    /** Selects which queues to report on, and the time range of history to include for each group of metrics. */
     public record Selection(
             @Nullable VhostName vhost, @Nullable QueueName queue, Map<Window.Figures, Window> windows) {
         public static final Selection ALL = new Selection(null, null);
@@ -70,10 +70,10 @@ public final class ClusterView {
             this(vhost, queue, Map.of());
         }
 
-        /** Each sample contains about twelve values, so this many produce a response of about 25 MB. */
+        /** Maximum history samples in a listing. At about twelve values each, they make a response of about 25 MB. */
         private static final int MAX_LISTED_SAMPLES = 50_000;
 
-        /** Like {@link #withSamples(ControlRequest)}, but drops windows too large for this many objects. */
+        /** Like {@link #withSamples(ControlRequest)}, but omits history that is too large for this many objects. */
         public Selection withSamples(ControlRequest request, int objectCount) {
             Map<Window.Figures, Window> allowed =
                     new HashMap<>(withSamples(request).windows());
@@ -81,7 +81,7 @@ public final class ClusterView {
             return new Selection(vhost, queue, allowed);
         }
 
-        /** Returns this selection with the sample windows requested in the query string. */
+        /** Returns a copy of this selection with the metric history ranges that the query string requests. */
         public Selection withSamples(ControlRequest request) {
             Map<Window.Figures, Window> requested = new EnumMap<>(Window.Figures.class);
             for (Window.Figures group : Window.Figures.values()) {
@@ -116,7 +116,7 @@ public final class ClusterView {
         return context;
     }
 
-    /** Returns the current metadata if it can be confirmed quickly, and otherwise the locally applied image. */
+    /** Returns up-to-date cluster metadata if that is quickly available, or else this node's possibly stale copy. */
     public ClusterImage image() {
         if (!context.store().hasMajority()) {
             // Without a majority the read would only time out, and the UI makes many such calls during an incident.
@@ -141,12 +141,12 @@ public final class ClusterView {
                 image.definitions().operatorPolicies(vhost).values());
     }
 
-    /** Builds this node's own report. */
+    /** Builds the requested sections of this node's statistics report. */
     public CompletableFuture<NodeReport> localReport(Set<Part> parts, Selection selection) {
         if (parts.contains(Part.TOTALS)) {
             Set<Part> expanded = new HashSet<>(parts);
             expanded.remove(Part.TOTALS);
-            // The totals do not need the exchanges, but their rates require regular reads, and this is the only one.
+            // Exchanges are not part of the totals, but only this call samples them regularly, as their rates need.
             expanded.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
             return localReport(expanded, selection).thenApply(Totals::summarize);
         }
@@ -168,7 +168,7 @@ public final class ClusterView {
         });
     }
 
-    /** Builds this node's report on the given queues, including the failures of all queues. */
+    /** Builds this node's statistics report for the given queues. Its error list covers all queues. */
     public CompletableFuture<NodeReport> localReport(Collection<QueuePlacement> queues) {
         List<QueueFault> faults = faults(Selection.ALL);
         return buildReport(Set.of(Part.QUEUES), queues, Selection.ALL)
@@ -215,7 +215,7 @@ public final class ClusterView {
         return gather(localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
-    /** Posts a query to the other live nodes, and returns their responses and {@code local}. Omits failures. */
+    /** POSTs a query to the other live nodes, and returns the local result followed by their successful responses. */
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
         return gather(local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
@@ -297,7 +297,7 @@ public final class ClusterView {
         return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 
-    /** Returns the local items, then those that the other nodes list at the path. Omits nodes that time out. */
+    /** Concatenates the local items with the list that each other node serves at the path, skipping slow nodes. */
     public <T> List<T> collectAll(Collection<T> local, String path, Class<T> type) {
         List<T> items = new ArrayList<>(local);
         for (JsonNode response : tryGetAll(otherLiveNodes(), path).values()) {
@@ -324,7 +324,7 @@ public final class ClusterView {
         return byNode;
     }
 
-    /** Returns the given parts, plus {@code RECENT} if the request accepts cached statistics. */
+    /** Returns the given report sections, plus {@code RECENT} if the request accepts cached statistics. */
     public static Set<Part> recentIfAllowed(ControlRequest request, Part... parts) {
         Set<Part> result = new HashSet<>(List.of(parts));
         if (request.flag("recent")) {

@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the {@link Connectivity} of the live nodes from their reports. Its methods block for a few seconds at most. */
+/** Determines which live nodes can reach each other, from their status reports. Methods block for a few seconds. */
 public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     private static final String UNREACHABLE_PORTS_PATH = "/node/process/unreachable-ports";
 
-    /** The protocols needed to replicate and vote. Failures of other ports do not count as a broken link. */
+    /** The inter-node protocols needed for replication and voting. Only their ports count towards a partition. */
     private static final Set<String> ESSENTIAL_PROTOCOLS = Set.of("link", "Raft");
 
-    /** Probing a port that drops packets takes three seconds. */
+    /** Time to wait for port probes. Probing a port that drops packets takes three seconds. */
     private static final long MAX_PROBE_MILLIS = 5_000;
 
     /** Collects reports from all live nodes that contain only their link status. */
@@ -39,7 +39,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         return fromReports(reports());
     }
 
-    /** Builds the connectivity from reports. Either end may report a broken link; releases before 1.2.0 never do. */
+    /** Derives connectivity from node reports. Either end may report a broken link, from release 1.2.0 onwards. */
     public Connectivity fromReports(List<NodeReport> reports) {
         return combine(reports, new TreeMap<>());
     }
@@ -85,13 +85,13 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         return image.nodes().keySet().stream().filter(image::isLive).sorted().toList();
     }
 
-    /** A node that has stopped since the image was read refuses connections, which is not a partition. */
+    /** Whether the node is also live in the latest metadata. A node that just stopped is not a network partition. */
     private boolean isStillLive(String name) {
         NodeName node = new NodeName(name);
         return image.isLive(node) && cluster.context().store().cluster().isLive(node);
     }
 
-    /** Starts a probe on each node. Sorted by node, so that all nodes report the same cause for a broken link. */
+    /** Has each node probe its peers' ports. The result is sorted, so that all nodes report the same cause. */
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
         String path = UNREACHABLE_PORTS_PATH + "?peers="

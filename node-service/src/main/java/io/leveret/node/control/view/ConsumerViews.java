@@ -27,7 +27,7 @@ public final class ConsumerViews {
         QueueName name = QueueName.of(view.queue().vhost(), view.queue().name());
         QueueReport queue = queues.report(name);
         boolean isSingleActive = queues.isSingleActive(name);
-        // If the queue has no report, its consumers are assumed to be active.
+        // If the queue's leader reported no statistics, assume that its consumers are active.
         boolean isActive = queue == null
                 || queue.activeConsumers().isEmpty()
                 || queue.activeConsumers().contains(consumer.consumerId());

@@ -20,11 +20,11 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
         }
-        // The direct request will probably time out, but try it too: the relays may run a release that cannot relay.
+        // The direct request will probably time out, but send it anyway, since older releases cannot relay.
         return firstNonNull(orNull(direct), relay(node, method, path, body));
     }
 
-    /** Tries the connected nodes in turn. One that has no link to the target refuses immediately. */
+    /** Tries each connected node in turn as a relay. A node that cannot reach the target refuses immediately. */
     private CompletableFuture<byte @Nullable []> relay(NodeName target, String method, String path, byte[] body) {
         String relayPath =
                 PercentEncoding.path("node", "relay", target.value()) + "?path=" + PercentEncoding.encode(path);

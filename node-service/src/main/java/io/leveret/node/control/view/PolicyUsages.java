@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Counts the queues that each policy of a vhost matches, and those that it applies to, in one pass. Deterministic. */
+/** Counts, for each policy of a vhost, the queues that it matches and those on which it wins. Deterministic. */
 public final class PolicyUsages {
     private final Map<String, PolicyDefinition> policies;
 
-    /** Number of queues for each distinct list of matching policies. The first in a list is the one applied. */
+    /** Maps each distinct list of matching policy names, highest precedence first, to its number of queues. */
     private final Map<List<String>, Integer> counts = new HashMap<>();
 
     /** @param policies the policies or operator policies, by name; both follow the same precedence rules */

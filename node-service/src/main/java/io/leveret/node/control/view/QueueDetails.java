@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The response for a single queue: the fields of its view, merged with those of its traffic. */
+/** The API response for a single queue: its state and its traffic statistics, flattened into one JSON object. */
 public record QueueDetails(
         @JsonUnwrapped QueueView queue, @JsonUnwrapped QueueTraffic traffic) {
     /** Aggregates the queue's traffic from the reports of all nodes. */

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Groups all queues into {@link QueueGroup}s. Builds one view per group, and queries no queue. Deterministic. */
+/** Groups queues with identical attributes for the UI's queue list, without querying any queue. Deterministic. */
 public final class QueueGroups {
     private QueueGroups() {}
 
@@ -34,7 +34,7 @@ public final class QueueGroups {
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
-    /** Flags and argument names. Most values are omitted, since each queue may have its own dead-letter key. */
+    /** A queue's flags and argument names. Most argument values are ignored, since they often differ per queue. */
     private record Flags(
             QueueKind kind,
             boolean isDurable,
@@ -55,7 +55,7 @@ public final class QueueGroups {
         }
     }
 
-    /** A placement with the ids of the queue and its replicas removed, so that equivalent placements are equal. */
+    /** A queue's replica assignment without its unique ids, so that queues on the same nodes compare as equal. */
     private record Shape(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
         static Shape of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());

@@ -67,7 +67,7 @@ public final class QueueViews {
         }
     }
 
-    /** Records a failure. A placement failure is attributed to the leader, unless the leader has its own failure. */
+    /** Records a queue error. A mirror assignment error is shown on the leader, unless the leader has its own. */
     private void addFault(String node, QueueFault fault) {
         QueueName queue = QueueName.of(fault.vhost(), fault.name());
         Map<String, QueueFault> byNode = faults.computeIfAbsent(queue, key -> new HashMap<>());
@@ -94,7 +94,7 @@ public final class QueueViews {
         return view(queue, progress, null);
     }
 
-    /** @param progress the state of the mirrors, from the leader */
+    /** Builds the view of a queue. {@code progress} is each mirror's sync state, as reported by the leader. */
     public QueueView view(
             QueueDefinition queue, Map<NodeName, MirrorProgress> progress, @Nullable List<ConsumerView> consumers) {
         QueuePlacement placement = image.placement(queue.name());
@@ -149,7 +149,7 @@ public final class QueueViews {
                 .toList();
     }
 
-    /** Returns the leader's node or, without a leader, that of the oldest replica that holds the whole queue. */
+    /** Returns the leader's node. If there is no leader, returns the node of the oldest complete replica. */
     private static @Nullable String currentOrLastLeader(@Nullable QueuePlacement placement) {
         if (placement == null) {
             return null;
@@ -171,7 +171,7 @@ public final class QueueViews {
         } else if (faults(placement.queue()).values().stream().anyMatch(QueueFault::isDown)) {
             return "down";
         } else if (!hasMajority) {
-            return "minority"; // as RabbitMQ reports for quorum queues; the leader may have died since
+            return "minority"; // as in RabbitMQ; without a majority, the leader's state is unknown
         }
         return progress.values().stream().anyMatch(mirror -> mirror.sync() != null && !mirror.isPaused())
                 ? "syncing"
@@ -207,7 +207,7 @@ public final class QueueViews {
         return max;
     }
 
-    /** Returns the fields of a classic queue's storage status that are meaningful in Leveret. */
+    /** Returns those fields of RabbitMQ's {@code backing_queue_status} that are meaningful in Leveret. */
     private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
                 PolicyPrecedence.value("queue-mode", queue.arguments(), policy.definition()), "default");
@@ -224,7 +224,7 @@ public final class QueueViews {
 
     private ReplicationView replication(QueueCondition queue, String state, Map<NodeName, MirrorProgress> progress) {
         QueuePlacement placement = queue.placement();
-        // Show the down node that a leaderless queue is waiting for as its leader, not as a mirror.
+        // If the queue has no leader and is waiting for a down node, show that node as the leader.
         NodeName leader = placement.leader() != null
                 ? placement.leader()
                 : lastLeader(placement).filter(node -> !image.isLive(node)).orElse(null);
@@ -256,7 +256,7 @@ public final class QueueViews {
                 replicas);
     }
 
-    /** Created on first use, because it may need requests to the other nodes. */
+    /** Returns the safety classifier. Created lazily, because it may need to query the other nodes. */
     private QueueSafetyClassifier classifier() {
         if (classifier == null) {
             classifier = new QueueSafetyClassifier(
@@ -267,7 +267,7 @@ public final class QueueViews {
 
     private Connectivity connectivity() {
         if (!hasMajority) {
-            return Connectivity.FULLY_CONNECTED; // the verdict is "paused" regardless
+            return Connectivity.FULLY_CONNECTED; // irrelevant: without a majority, queues are shown as paused
         }
         ConnectivityReader reader = new ConnectivityReader(cluster, image);
         return nodeReports.isEmpty() ? reader.read() : reader.fromReports(nodeReports);

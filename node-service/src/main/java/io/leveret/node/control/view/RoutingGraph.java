@@ -143,7 +143,7 @@ public final class RoutingGraph {
         return new Hop(DEFAULT_EXCHANGE, queue, Reason.BINDING, queue.name(), Map.of());
     }
 
-    /** Lazily indexes alternate-exchange and dead-letter hops by target, since the metadata only indexes bindings. */
+    /** Returns the alternate-exchange and dead-letter edges by target. Built lazily, as no such index exists. */
     private Map<Destination, List<Hop>> indirectHops() {
         if (indirectHops == null) {
             indirectHops = Stream.concat(

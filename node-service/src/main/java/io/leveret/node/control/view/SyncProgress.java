@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the progress of out-of-sync mirrors. Queries only the leaders that have such a mirror. */
 public final class SyncProgress {
-    /** Maximum number of queues per node. Further queues are shown without progress. */
+    /** Maximum number of queues for which one node reports mirror progress. Further queues are shown without it. */
     private static final int MAX_QUEUES = 2_000;
 
     private SyncProgress() {}

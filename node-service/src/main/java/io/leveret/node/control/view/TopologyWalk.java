@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Walks a {@link RoutingGraph} breadth-first, collects as much as one diagram can show, and counts what it omits.
- * Deterministic. Not thread-safe. Bound: {@link #MAX_EDGES} per direction.
+ * Walks a {@link RoutingGraph} breadth-first to collect the vertices and edges of one diagram, and counts those it
+ * omits. Collects at most {@link #MAX_EDGES} edges per direction. Deterministic. Not thread-safe.
  */
 public final class TopologyWalk {
     private static final int MAX_EDGES = 100;
@@ -38,15 +38,15 @@ public final class TopologyWalk {
         this.vertices = new ArrayList<>(roots);
     }
 
-    /** Identifies an edge of the diagram. Hops with the same endpoints and reason share an edge. */
+    /** Identifies an edge of the diagram. Routes of the same kind between the same two vertices share one edge. */
     private record EdgeKey(Destination from, Destination to, Reason reason) {}
 
-    /** Adds the vertices that receive messages from the roots. */
+    /** Adds the exchanges and queues that receive messages from the starting vertices. */
     public void walkDownstream() {
         walk(graph::outgoing, EdgeKey::to, outDegrees);
     }
 
-    /** Adds the vertices that route messages to the roots. */
+    /** Adds the exchanges and queues that route messages to the starting vertices. */
     public void walkUpstream() {
         walk(graph::incoming, EdgeKey::from, inDegrees);
     }

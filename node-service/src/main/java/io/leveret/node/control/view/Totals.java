@@ -84,7 +84,7 @@ public final class Totals {
                 report.links());
     }
 
-    /** Returns one unnamed report per vhost, with the summed lengths and counters of its queues. */
+    /** Merges the queue reports of each vhost into one, which has an empty name and summed lengths and counters. */
     static List<QueueReport> byVhost(List<QueueReport> queues) {
         List<QueueReport> sums = new ArrayList<>();
         queues.stream()
@@ -119,7 +119,7 @@ public final class Totals {
         return sum;
     }
 
-    /** Sums the visible vhosts. As in RabbitMQ, only the user's own connections and channels are counted. */
+    /** Sums the vhosts that the user can see. As in RabbitMQ, counts only that user's connections and channels. */
     public static NodeTotals visibleTo(String user, Predicate<String> isVisible, List<NodeReport> reports) {
         List<QueueReport> queues = flatten(reports, NodeReport::queues)
                 .filter(queue -> isVisible.test(queue.vhost()))

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Collects the metrics of a running broker. All are node-local, so no majority is needed. Thread-safe. */
+/** Collects the metrics of a running broker from local state, so it works without a Raft majority. Thread-safe. */
 public final class BrokerMetrics {
     private final LocalStatistics localStats;
     private final MetadataStore store;
@@ -35,7 +35,7 @@ public final class BrokerMetrics {
     private final BridgeMetrics bridges;
     private final StandbyMetrics standbyMetrics;
 
-    /** Starts counting. The metadata must be up to date, or replayed log entries would be counted again. */
+    /** Starts counting failovers. Call only after the metadata log is replayed, or old events are counted again. */
     public BrokerMetrics(
             LocalStatistics localStats,
             MetadataStore store,

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Writes the metrics of this node's connections and channels, wherever their queues are led. Thread-safe. */
+/** Writes the metrics of this node's connections and channels, including traffic to remote queues. Thread-safe. */
 record ClientMetrics(ClientTotals totals) {
     private static final Labels AMQP_LABELS = Labels.of("protocol", LoginAttempts.AMQP);
 

@@ -35,7 +35,7 @@ final class JvmMetrics implements AutoCloseable {
 
     private PrometheusMeterRegistry bind() {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        // These names fail promtool's checks.
+        // Exclude the metrics whose names fail the checks of Prometheus's promtool.
         meters.config()
                 .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
                 .meterFilter(MeterFilter.denyNameStartsWith("system"));

@@ -23,7 +23,7 @@ enum MetricFamily {
     VHOST_STATUS,
     EXCHANGE_NAMES,
     EXCHANGE_BINDINGS,
-    // These three are empty, and exist only so that scrape configurations that name them still work.
+    // The next three families have no metrics. They are accepted so that existing scrape configurations work.
     RA_METRICS,
     CHANNEL_PROCESS_METRICS,
     AUTH_ATTEMPT_DETAILED_METRICS,

@@ -20,14 +20,14 @@ import org.springframework.boot.web.server.WebServerException;
 
 /**
  * The HTTP servers for metrics. They are unauthenticated, so they share no threads or sockets with the control API. Not
- * thread-safe. Bound: {@link #MAX_CONCURRENT_SCRAPES} concurrent requests and {@link #MAX_SOCKETS} connections per
- * port.
+ * thread-safe. Each port serves at most {@link #MAX_CONCURRENT_SCRAPES} concurrent requests and {@link #MAX_SOCKETS}
+ * connections.
  */
 public final class MetricsServer implements AutoCloseable {
-    /** Each scrape holds the statistics of all queues and channels in memory. Further requests wait. */
+    /** Limited because each scrape holds the statistics of all queues and channels in memory. Further requests wait. */
     private static final int MAX_CONCURRENT_SCRAPES = 3;
 
-    /** Counts against the file descriptors that the AMQP server leaves free. */
+    /** Maximum connections per port. They use file descriptors that the AMQP server leaves in reserve. */
     private static final int MAX_SOCKETS = 64;
 
     private static final int IDLE_TIMEOUT_MILLIS = 10_000;
@@ -36,7 +36,7 @@ public final class MetricsServer implements AutoCloseable {
     private final JvmMetrics jvmMetrics = new JvmMetrics();
 
     /**
-     * Opens the ports. The suppliers are empty while the broker is not running, or the count is unknown.
+     * Opens the ports. Each supplier returns empty while its value is unavailable, e.g. if the broker is stopped.
      *
      * @throws IllegalStateException if a port is in use, or a certificate is unusable
      */

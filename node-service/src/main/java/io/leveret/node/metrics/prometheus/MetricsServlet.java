@@ -18,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves Prometheus scrapes, in any broker state. Thread-safe. */
+/** Serves Prometheus scrapes, whether or not the broker is running. Thread-safe. */
 final class MetricsServlet extends HttpServlet {
-    /** Shorter than Prometheus's timeout of 10 seconds, so that it receives the error message. */
+    /** Shorter than Prometheus's default timeout of 10 seconds, so that Prometheus receives the error response. */
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(8);
 
     private final MetricsEndpoint endpoint;

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the metrics of a {@link MetricSelection} in the Prometheus text format. Not thread-safe. Bound: the series of
- * one metric, because each metric is written before the next is built.
+ * Writes the metrics of a {@link MetricSelection} in the Prometheus text format. Not thread-safe. Holds only one
+ * metric's series in memory, because each metric is written before the next is built.
  */
 final class MetricsWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsWriter.class);
@@ -39,12 +39,12 @@ final class MetricsWriter {
         this.out = out;
     }
 
-    /** Returns a section that is included in every output form, under the same names. */
+    /** Returns a section for metrics that every scrape includes, and that are not renamed in a detailed scrape. */
     Section always() {
         return new Section(true, false);
     }
 
-    /** Returns a section for metrics without a family, which the detailed form omits. */
+    /** Returns a section for metrics that belong to no family. {@code /metrics/detailed} omits them. */
     Section general() {
         return new Section(!selection.isDetailed(), false);
     }
@@ -54,7 +54,7 @@ final class MetricsWriter {
         return new Section(selection.hasAny(families), selection.isDetailed());
     }
 
-    /** Returns a section for metrics that are the same on all nodes. Only the detailed form includes it. */
+    /** Returns a section for metrics that are the same on all nodes. Only {@code /metrics/detailed} includes them. */
     Section clusterWide(MetricFamily family) {
         return new Section(selection.isDetailed() && selection.hasAny(family), false);
     }
@@ -92,7 +92,7 @@ final class MetricsWriter {
             this.usesDetailedNames = usesDetailedNames;
         }
 
-        /** Starts metrics with one series per object. The aggregated form combines them into a single series. */
+        /** Returns a writer for metrics with one series per object. An aggregated scrape merges the series. */
         <T> Rows<T> perObject(Collection<T> objects, Function<T, Labels> labels) {
             boolean isAggregated = selection.form() == MetricSelection.Form.SUMS;
             return new Rows<>(
@@ -102,7 +102,7 @@ final class MetricsWriter {
                     isAggregated);
         }
 
-        /** Starts metrics that keep their labels in every form. */
+        /** Returns a writer for metrics that keep their labels even in an aggregated scrape. */
         <T> Rows<T> labelled(Collection<T> rows, Function<T, Labels> labels) {
             return new Rows<>(this, isSelected ? rows : List.of(), labels, false);
         }
@@ -137,7 +137,7 @@ final class MetricsWriter {
         }
 
         private Section counter(String name, String help, Map<Labels, Double> series) {
-            // Prometheus's text writer appends the suffix itself.
+            // Strip the "_total" suffix, because Prometheus's text writer appends it again.
             CounterSnapshot.Builder metric = CounterSnapshot.builder()
                     .name(exportedName(name).replaceFirst("_total$", ""))
                     .help(help);

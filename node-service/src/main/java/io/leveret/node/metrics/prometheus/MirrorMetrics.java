@@ -32,7 +32,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                             mirror.isSynchronising());
                 }
             }
-            // Without a session, the only information is whether the mirror has everything that was committed.
+            // The mirror is not connected to the leader, so estimate its lag from whether it is in sync.
             return queue.placement().isInSync(node)
                     ? new Lag(queue, node, queue.replication().uncommittedEvents(), 0, false)
                     : new Lag(queue, node, queue.messages(), queue.bytes(), false);
@@ -102,7 +102,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         "leveret_promotions_total",
                         "Times that this node took over a queue",
                         placementCounts::promotions);
-        // A series starts at 0, or increase() would miss the first eviction.
+        // Export 0 for every node, because Prometheus's increase() would otherwise miss the first eviction.
         out.labelled(store.cluster().nodes().keySet(), node -> Labels.of("mirror", node.value()))
                 .counter(
                         "leveret_mirror_evictions_total",

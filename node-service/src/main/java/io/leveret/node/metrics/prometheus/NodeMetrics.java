@@ -161,7 +161,7 @@ record NodeMetrics(
                 .counter("rabbitmq_queues_declared_total", "Declarations of queues, new or not", queues.declared())
                 .counter("rabbitmq_queues_created_total", "Queues created with their leader here", queues.created())
                 .counter("rabbitmq_queues_deleted_total", "Queues deleted with their leader here", queues.deleted());
-        // Export zero rows, because Prometheus misses the first increase of a series that did not exist before.
+        // Always export both protocols, even at 0, because Prometheus misses the first increase of a new series.
         List<LoginAttempts.Row> attempts =
                 new ArrayList<>(authenticator.attempts().protocols());
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.AMQP, 0, 0));

@@ -9,7 +9,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts promotions and in-sync set changes, each on the node that leads the queue afterwards. Thread-safe. */
+/** Counts promotions and in-sync set changes of the queues that this node leads after the change. Thread-safe. */
 final class PlacementCounts implements MetadataListener {
     private final NodeName self;
     private final LongAdder inSyncJoins = new LongAdder();

@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Writes the metrics of locally led queues, so a sum over all nodes counts each queue once. Thread-safe. */
+/** Writes the metrics of the queues that this node leads, so that only one node reports each queue. Thread-safe. */
 record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
     /** All queues report the classic type, because quorum queues are implemented as mirrored queues. */
     static final Labels QUEUE_TYPE_LABELS = Labels.of("queue_type", "rabbit_classic_queue");

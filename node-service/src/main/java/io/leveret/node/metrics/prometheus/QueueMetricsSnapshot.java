@@ -6,8 +6,8 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /**
- * A snapshot of a locally led queue. {@code consumerCapacity} is the fraction of time in which no message waited for a
- * consumer.
+ * A snapshot of the statistics of a queue that this node leads. {@code consumerCapacity} is the fraction of time in
+ * which no message waited for a consumer.
  */
 record QueueMetricsSnapshot(
         QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {

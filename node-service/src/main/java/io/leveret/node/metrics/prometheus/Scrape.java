@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * The statistics collected from the event loops for one request, limited to the selected vhosts. {@code abandoned}
- * holds the number of messages on each abandoned replica of this node.
+ * counts, per queue, the messages on a local replica that was left behind by an unclean failover.
  */
 record Scrape(
         ClusterImage image,

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the metrics of this node's replication links. Unknown values are omitted. Thread-safe. */
+/** Writes the metrics of this node's cross-cluster replication links. Unknown values are omitted. Thread-safe. */
 record StandbyMetrics(ReplicationLinks links) {
     private record QueueRow(String vhost, StandbyView.Copy copy) {}
 

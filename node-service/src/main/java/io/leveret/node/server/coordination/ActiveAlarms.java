@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ActiveAlarms {
     static final int MEMORY = 1;
     static final int DISK = 2;
-    /** The node is suspended because its disk hangs. This does not block publishers: its queues move to other nodes. */
+    /** The node's disk is unresponsive. Does not block publishers, because the queues fail over to other nodes. */
     static final int SUSPENDED = 4;
 
     private final Map<NodeName, Integer> byNode = new HashMap<>();

@@ -70,8 +70,8 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     }
 
     /**
-     * Returns a view of the liveness that excludes suspended nodes, so that the placement controller reports them as
-     * down although they still respond to heartbeats. May be called from any thread.
+     * Wraps a {@link Liveness} so that nodes with a stalled disk count as down although they still respond to
+     * heartbeats. The placement controller then fails over their queues. May be called from any thread.
      */
     public Liveness excludingSuspended(Liveness liveness) {
         return new Liveness() {
@@ -103,7 +103,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         events = brokerEvents;
     }
 
-    /** Records this node's alarms in the timeline. Must be called before any alarm is raised. */
+    /** Records this node's alarms in the cluster event history. Must be called before any alarm is raised. */
     public void recordTo(Timeline target) {
         timeline = target;
     }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts the placement controller for the control API. No queue moves until the controller is set at broker start. */
+/** Exposes the placement controller to the control API. Requests do nothing until the broker has started. */
 public final class ClusterPlanner implements ControlContext.Planner {
     private final RebalancePlanner forecast = new RebalancePlanner();
     private volatile @Nullable PlacementController controller;

@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries the other nodes' connection and channel counts to enforce cluster-wide limits. A node that has no link or
+ * Queries the other nodes' connection and channel counts to enforce cluster-wide limits. A node that is unreachable or
  * does not respond in time counts as zero, because its clients are about to lose their connections.
  */
 public final class ClusterUsage implements RemoteUsageProvider {
-    /** A link that is silent for longer is closed, which fails the request. Opening a connection may wait this long. */
+    /** Timeout of a usage query to another node. Opening a client connection may be delayed by this long. */
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final Supplier<List<NodeName>> otherNodes;
@@ -83,7 +83,7 @@ public final class ClusterUsage implements RemoteUsageProvider {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Encodes the open and pending counts of each kind as i32. */
+    /** Responds with the open and pending counts (i32) of vhost connections, user connections and channels. */
     private static ByteBuffer handleRequest(ConnectionRegistry connections, ByteBuffer request) {
         Usage usage = connections.usage(new UserName(readName(request)), new VhostName(readName(request)));
         ByteBuffer out = ByteBuffer.allocate(6 * Integer.BYTES);

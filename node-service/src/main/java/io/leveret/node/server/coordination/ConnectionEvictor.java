@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Closes connections whose vhost, user or exclusive queues were deleted, or whose vhost becomes passive.
+ * Closes connections whose vhost, user or exclusive queues were deleted, or whose vhost becomes a passive replica.
  *
  * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only partitioned, its
- * clients are still connected and would wait for messages from queues that no longer exist. The same applies to clients
- * that do not support basic.cancel. Called on the thread that applies metadata.
+ * clients are still connected and would wait for messages from queues that no longer exist. Clients that do not support
+ * basic.cancel would also wait forever, so they are closed too. Called on the thread that applies metadata.
  */
 public final class ConnectionEvictor implements MetadataListener {
     private static final String EXCLUSIVE_QUEUES_DELETED =

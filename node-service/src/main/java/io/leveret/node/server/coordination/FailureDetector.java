@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which node processes are alive. A process is alive while its link is connected. If the link breaks,
- * Hazelcast membership decides. Hazelcast is unauthenticated, so it is trusted only for a process that a link has
- * authenticated, and only without better evidence to the contrary: a refused connection, or a long silence in Raft.
+ * Determines which node processes are alive. A process is alive while its peer connection is up. If the connection
+ * breaks, Hazelcast membership decides. Hazelcast is unauthenticated, so it is trusted only for a process that has
+ * connected before, and only if the node neither refuses connections nor has long been silent in Raft.
  */
 public final class FailureDetector implements Liveness, PeerListener, MembershipListener {
     private final PeerTransport transport;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Predicate<NodeName> isSilent;
-    /** The boot authenticated by the last link to each node. Removed when that process exits. */
+    /** For each node, the id of the process that last authenticated as a peer. Removed when that process exits. */
     private final Map<NodeName, Long> authenticatedBoots = new ConcurrentHashMap<>();
 
     private final Map<NodeName, Long> exitedBoots = new ConcurrentHashMap<>();

@@ -1,13 +1,13 @@
 package io.leveret.node.server.coordination;
 
 /**
- * Decides from periodic samples whether one link is broken. It counts samples rather than time, so that a pause of this
- * process is not mistaken for an outage. Deterministic, no I/O. Not thread-safe.
+ * Decides from periodic samples whether the link to a peer node is broken. It counts samples rather than time, so that
+ * a pause of this process is not mistaken for an outage. Deterministic, no I/O. Not thread-safe.
  */
 final class LinkHistory {
     static final long SAMPLE_MILLIS = 500;
 
-    /** Three seconds. A reconnect to a node that has just started takes up to half of that. */
+    /** A link counts as broken after three seconds down. Connecting to a restarted node takes up to half as long. */
     static final int GRACE_SAMPLES = 6;
 
     /** A link that breaks again within one minute is flapping. */

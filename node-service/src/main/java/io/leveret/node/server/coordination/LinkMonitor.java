@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Periodically samples this node's links on the executor, until that stops. A link counts as broken only while both of
- * its nodes are live, so a restart raises no alarm. Reads are thread-safe. Bound: one entry per node.
+ * Periodically checks this node's connections to its peers. A connection counts as broken only while both nodes are
+ * live, so a restart raises no alarm. Runs until the executor stops. Reads are thread-safe. Holds one entry per node.
  */
 public final class LinkMonitor implements PeerLinkStatus {
-    /** Long enough to ignore a connection reset, which is repaired much faster. */
+    /** Samples without a connection to a majority before that is reported. Outlasts a brief connection reset. */
     private static final int MAJORITY_GRACE_SAMPLES = 3;
 
     private final MetadataStore store;
@@ -63,7 +63,7 @@ public final class LinkMonitor implements PeerLinkStatus {
 
     private void sample() {
         executor.schedule(this::sample, TimeUnit.MILLISECONDS.toNanos(LinkHistory.SAMPLE_MILLIS));
-        // A paused node's image is stale, so it cannot determine which nodes are live.
+        // Without a majority, the local cluster metadata is stale, so it does not show which nodes are live.
         boolean isPaused = !store.hasMajority();
         if (isPaused) {
             minoritySamples = MAJORITY_GRACE_SAMPLES;

@@ -8,7 +8,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.util.Map;
 
-/** Detects when the admin in this node's container has started, by probing its port. Thread-safe. */
+/** Probes the port of the management UI that shares this node's container, to detect its start. Thread-safe. */
 public final class AdminPort {
     private static final int POLL_MILLIS = 200;
 

@@ -25,8 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
 /**
- * Connects a starting broker to the other nodes: Raft, links and membership. The components that it starts are added to
- * {@code closeStack}. Blocking, and not thread-safe.
+ * Connects a starting broker to the other nodes: Raft, peer connections and Hazelcast membership. The components that
+ * it starts are added to {@code closeStack}. Blocking, and not thread-safe.
  */
 public record ClusterConnector(
         ComponentSettings settings,
@@ -38,7 +38,7 @@ public record ClusterConnector(
         FaultHandler faultHandler) {
 
     /**
-     * Connects, and blocks until this node has caught up with a majority that has the same history.
+     * Connects, and blocks until this node has caught up with a majority whose metadata matches its own.
      *
      * @param restartReason completed, now or later, if the data directory turns out to be inconsistent with the cluster
      * @param aborted aborts all waiting when it completes exceptionally
@@ -54,7 +54,7 @@ public record ClusterConnector(
                         new RestartReason("its metadata contradicts that of " + peers, null, true)));
         transport.addListener(new RaftPeerListener(store));
 
-        // Start Raft before the links: a peer that sees a new link calls Raft immediately, and backs off on failure.
+        // Start Raft first: a peer calls Raft as soon as this node connects, and backs off if that call fails.
         CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
             if (failure instanceof BootCheck.BootTooLowException) {
                 restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
@@ -65,7 +65,7 @@ public record ClusterConnector(
         Roster roster = settings.roster();
         linkTo(roster);
         if (settings.config().standby() == null) {
-            // A node with a standby is a single-node cluster, and takes over faster without Hazelcast.
+            // Skip Hazelcast with a shared-storage standby: the cluster has one node, and takeover is faster.
             HazelcastMembership membership = new HazelcastMembership(settings.membership(identity));
             failureDetector.listenTo(membership);
             membership.start(faultHandler);

@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a node's cluster before its broker starts, and stores the roster. Queries peers and DNS; {@link ClusterSearch}
- * decides. Blocking, and not thread-safe except for {@link #discoveryResponse} and {@link #waitReason()}.
+ * Runs peer discovery before the broker starts, and stores the member list. Queries peers and DNS, and passes the
+ * results to {@link ClusterSearch}. Blocking, and not thread-safe except for {@link #discoveryResponse} and
+ * {@link #waitReason()}.
  */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
@@ -71,7 +72,7 @@ public final class ClusterJoin {
         this.isStopRequested = isStopRequested;
     }
 
-    /** The roster stored in the data directory, or empty for a new node. */
+    /** The cluster id and member list stored in the data directory, or empty for a new node. */
     public Optional<Roster> storedRoster() throws IOException {
         Optional<Roster> roster = files.roster();
         return roster.isEmpty() && MetadataDirectory.hasLog(MetadataDirectory.resolve(config.dataDirectory()))
@@ -123,18 +124,18 @@ public final class ClusterJoin {
         waitReason = "";
     }
 
-    /** The shared instance. All changes to claims must go through it, because it serialises them. */
+    /** The node's membership files. All callers must share this instance, whose lock serialises their updates. */
     MemberFiles files() {
         return files;
     }
 
-    /** See {@link MemberFiles#leave}. */
+    /** Records that this node has left its cluster: see {@link MemberFiles#leave}. */
     void leave() throws IOException {
         Optional<Roster> localRoster;
         try {
             localRoster = storedRoster();
         } catch (IOException e) {
-            return; // a reset must also work with a corrupt roster
+            return; // a reset must work even if the stored member list is corrupt
         }
         if (localRoster.isPresent()) {
             files.leave(localRoster.get());
@@ -182,7 +183,7 @@ public final class ClusterJoin {
         files.store(self);
     }
 
-    /** Runs the steps of {@link NodeRenamer} that precede opening the store. Returns false if no rename is pending. */
+    /** Runs the steps of a node rename that precede opening the metadata store. Returns false if none is pending. */
     private boolean applyPendingRename(Owner self) throws IOException {
         RenameRequest rename = files.readRenameRequest().orElse(null);
         Roster roster = storedRoster().orElseThrow();
@@ -209,8 +210,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Waits for a majority without this node, so that concurrent renames cannot leave the cluster without voters. The
-     * rename can still be cancelled during the wait.
+     * Waits until a majority of the nodes is running, not counting this one, so that concurrent renames cannot leave
+     * the cluster without voters. The rename can still be cancelled during the wait.
      */
     private void awaitMajorityForRename(RenameRequest rename, Roster roster) throws IOException {
         int size = roster.members().size();
@@ -273,7 +274,7 @@ public final class ClusterJoin {
         }
     }
 
-    /** See {@link MemberFiles#enter}. */
+    /** Stores this node's membership of the given cluster: see {@link MemberFiles#enter}. */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         files.enter(cluster.with(config.self()), isJoining);
         LOG.info("{} joins the cluster of {}", config.nodeName(), cluster.names());
@@ -318,7 +319,7 @@ public final class ClusterJoin {
     }
 
     /**
-     * Fetches the roster of the node at host:port, retrying until the timeout, as scripts start all nodes concurrently.
+     * Fetches the member list from the node at host:port. Retries until the timeout, as it may still be starting.
      *
      * @throws IllegalStateException if the node reports no cluster in time, or would be unable to reach this node
      */

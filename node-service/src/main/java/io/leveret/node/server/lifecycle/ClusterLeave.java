@@ -70,8 +70,8 @@ public final class ClusterLeave {
     }
 
     /**
-     * Leaves the cluster, and blocks until no other node depends on this one. Returns the unmirrored queues that the
-     * cluster has lost, or an empty Optional if the caller must retry. On timeout, throws with the reason.
+     * Leaves the cluster, and blocks until no other node depends on this one. Returns the unmirrored queues that are
+     * lost with this node, or an empty Optional if the caller must retry. On timeout, throws with the reason.
      */
     public Optional<List<QueueName>> run(StartupStep start, Duration timeout) throws IOException, InterruptedException {
         CompletableFuture<?> removed = store.voterRemoval().expectRemoval().toCompletableFuture();
@@ -96,7 +96,7 @@ public final class ClusterLeave {
         return Optional.of(unmirroredQueues);
     }
 
-    /** Returns false if a queue needs this node after the handover. */
+    /** Runs the steps of leaving. Returns false if a queue needs this node again after its leaders were moved. */
     private boolean leave() throws InterruptedException, ExecutionException {
         while (!isLastMember() && !(checkAndSyncQueues() && checkMajorityRemains())) {
             pause();
@@ -123,7 +123,7 @@ public final class ClusterLeave {
         return true;
     }
 
-    /** Whether a queue is leaderless or lacks this node's messages. A recent leader move does not count. */
+    /** Whether a mirrored queue with a local replica has no leader, or may lack messages that only this node has. */
     private boolean isNeededByAnyQueue() {
         return store.cluster().placements().values().stream()
                 .anyMatch(placement -> placement.isAbandoned(self)
@@ -136,7 +136,7 @@ public final class ClusterLeave {
         return otherMembers().isEmpty();
     }
 
-    /** The other members, including non-voters: after force_boot they return for data that only this node has. */
+    /** The other members. Includes non-voters, which may return after a force_boot and need this node's data. */
     private List<NodeName> otherMembers() {
         return Stream.concat(store.voters().stream(), store.cluster().nodes().keySet().stream())
                 .filter(node -> !node.equals(self))
@@ -145,7 +145,7 @@ public final class ClusterLeave {
                 .toList();
     }
 
-    /** Returns true if no queue depends on this node. Syncs those that do, even if their policy is manual. */
+    /** Returns true if no queue depends on this node. Otherwise starts their mirror sync, even in manual mode. */
     private boolean checkAndSyncQueues() {
         List<QueueName> queues = store.cluster().queuesDependingOn(self);
         if (!queues.isEmpty()) {
@@ -160,8 +160,8 @@ public final class ClusterLeave {
     }
 
     /**
-     * Requests synchronisation from remote leaders, one at a time. A merged replica is needed until it is in sync, and
-     * its leader is on another node.
+     * Requests a mirror sync from the remote leaders of these queues, one at a time. A queue with a remote leader can
+     * depend on this node after a failover, until the messages recovered from the local replica are replicated.
      */
     private void requestSyncFromLeaders(List<QueueName> queues) {
         if (!pendingSyncs.isDone()) {
@@ -193,7 +193,7 @@ public final class ClusterLeave {
         return hasMajority;
     }
 
-    /** Proposes the next step. Failures are ignored, because the caller polls the image for the outcome. */
+    /** Proposes the next command for leaving. Failures are ignored, because the caller polls the cluster metadata. */
     private void proposeToLeave() throws InterruptedException, ExecutionException {
         ClusterImage image = store.cluster();
         unmirroredQueues = image.placements().values().stream()

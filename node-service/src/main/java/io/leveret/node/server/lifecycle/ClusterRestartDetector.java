@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects whether the whole cluster has been down, and if so deletes the non-durable exchanges. A starting node runs
- * this before its {@code NodeUp}, so exchanges that clients have declared since the restart are never deleted.
+ * this before it announces itself as up, so exchanges that clients have declared since the restart are never deleted.
  *
- * <p>Every process that is recorded as live must be proven to have exited: its node either links with a different boot,
+ * <p>Every process that is recorded as live must be proven to have exited: its node either connects from a new process,
  * or refuses connections. An unresponsive node may still be running, so the exchanges are then kept. Owned by one
  * executor.
  */
@@ -99,7 +99,7 @@ public final class ClusterRestartDetector {
 
     private void deleteExchanges(ClusterImage image, Map<NodeName, Long> exitedBoots) {
         if (!new FeatureFlags(image).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
-            // Without the flag, the exchanges are deleted as the nodes come up, as in earlier releases.
+            // Without the feature flag, the exchanges are deleted when the nodes come up, as in earlier releases.
             result.complete(true);
             return;
         }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A broker's data directory, owned while the lease is held, or permanently if the lease is null (no standby). */
+/** A broker's data directory. {@code lease} guards it on shared storage, and is null if the node has no standby. */
 public record DataDirectory(Path path, @Nullable Lease lease) {
     private static final String JOURNAL_DIR = "journal";
 
@@ -119,14 +119,14 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
                 : FileJournal.openLeased(dir, settings, clock, faultHandler, detector, lease);
     }
 
-    /** Starts periodic writes so that disk stalls are detected. With a lease, its renewals serve that purpose. */
+    /** Starts periodic writes to detect disk stalls. Not needed on shared storage, where lease renewals do that. */
     public AutoCloseable startProbe(DiskStallDetector detector, FaultHandler faultHandler) throws IOException {
         return lease == null ? DiskProbe.start(path.resolve("probe"), detector, faultHandler) : () -> {};
     }
 
     /**
-     * Completes once the directory's next owner is guaranteed to find everything that was durable before this call.
-     * Completes immediately if there is no lease.
+     * Completes once any process that takes over the directory is guaranteed to find everything that was durable before
+     * this call. Completes immediately if the directory is not on shared storage.
      */
     public CompletionStage<@Nullable Void> confirmOwnership() {
         return lease == null ? CompletableFuture.completedFuture(null) : lease.confirmOwnership();

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks this node's data directory with its peers before its Raft log may vote, and acts on the
- * {@link VoteEligibility}: see docs/operating/recovery.md. If another cluster has a claim on this node, it waits until
- * that cluster is serving, sets all data aside, and joins it.
+ * Verifies with the peers that this node's data directory is current before the node may vote in Raft, and acts on the
+ * resulting {@link VoteEligibility}: see docs/operating/recovery.md. If this node turns out to belong to another
+ * cluster, it waits until that cluster is serving, saves its own messages to files, and joins it.
  *
  * <p>The wait costs no availability, because the node could not serve without these peers. Blocking, and not
  * thread-safe except for {@link #onPeerContact} and {@link #startupReportFor}.
@@ -50,11 +50,11 @@ public final class DataDirectoryCheck {
     private final ClusterJoin clusterJoin;
     private final DataDirectoryReset directoryReset;
     private final NodeClock clock;
-    /** Addresses of members that have contacted this node. The roster may omit them, or have a stale address. */
+    /** Addresses of members that have contacted this node. The stored member list may lack them or be outdated. */
     private final Map<NodeName, String> callerAddresses = new ConcurrentHashMap<>();
 
     private final Set<NodeName> reportedForeignNodes = ConcurrentHashMap.newKeySet();
-    /** Release 0.3.0 does not send its address, which the roster may lack, so startup does not wait for such a peer. */
+    /** Whether a 0.3.0 peer has called. It sends no address and may be unreachable, so startup does not wait for it. */
     private volatile boolean isCalledByOlderRelease;
 
     public DataDirectoryCheck(
@@ -111,7 +111,7 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** Polls the peers until there is a verdict. Returns false if cancelled first. */
+    /** Polls the peers until their reports determine whether this node may vote. Returns false if cancelled first. */
     private boolean checkWithPeers(Roster roster, DataDirectory.IoCallable<Boolean> isCancelled) throws IOException {
         MetadataSettings settings = directoryReset.metadataSettings();
         MemberState state = settings.readState();
@@ -162,7 +162,7 @@ public final class DataDirectoryCheck {
         return false;
     }
 
-    /** Returns 0 for an empty log, and for a corrupt one, which the store sets aside and which never votes. */
+    /** Counts the voters in the Raft log. Returns 0 if it is empty, or corrupt and therefore never used for voting. */
     private static int voterCount(Path log) {
         try {
             return ForceBoot.countVoters(log);
@@ -181,7 +181,7 @@ public final class DataDirectoryCheck {
             this.roster = roster;
         }
 
-        /** Runs one round. Returns whether every request succeeded or failed within it. */
+        /** Queries all peers once. Returns whether every request completed, successfully or not, within the round. */
         boolean poll() {
             roster.members().forEach(address -> query(address.name(), address.control()));
             callerAddresses.forEach(this::query);

@@ -71,7 +71,7 @@ public final class DataDirectoryReset {
                 : StoredMetadata.readIncludingDeleted(metadataSettings());
     }
 
-    /** Empties the directory on an operator's command, given the metadata from before the node left its cluster. */
+    /** Empties the data directory for a reset command. {@code previous} is the metadata from before leaving. */
     public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previous) throws IOException {
         List<SetAsideQueue> queues = mode == MemberControl.ResetMode.SAVING
                 ? setAsideReplicas(
@@ -85,8 +85,8 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Sets all messages aside, so that the next start joins the given cluster as an empty node. {@code known} supplies
-     * queue names that the stored metadata may have lost.
+     * Saves all messages to set-aside files and empties the node, so that it joins the given cluster at its next start.
+     * {@code known} supplies queue names that the stored metadata may have lost.
      */
     void resetAndRejoin(Roster cluster, StoredMetadata known, String reason) throws IOException {
         StoredMetadata metadata = known.image().isFormed()

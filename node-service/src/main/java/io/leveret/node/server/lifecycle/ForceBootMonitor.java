@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Delays the first request to a down member, because loading the HTTP client must not slow down a failover. */
+    /** Number of checks before a down member is contacted, so that loading the HTTP client cannot slow a failover. */
     private static final int CONTACT_DELAY_CHECKS = 2;
 
     private final RatisMetadataStore store;
@@ -63,10 +63,10 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private volatile CompletableFuture<List<MajorityReport>> pendingQuery =
             CompletableFuture.completedFuture(List.of());
     private volatile @Nullable Worker worker;
-    /** Null until the node is up. */
+    /** The outcome of force_boot for each queue. Null until the replicas have started. */
     private volatile @Nullable ForceBootReport report;
 
-    /** Whether this node has searched for a force-booted survivor since it gained its majority. */
+    /** Whether this node has verified, since it last gained a majority, that no peer was force-booted without it. */
     private volatile boolean isSettled;
 
     private boolean isFirstCheck = true;
@@ -109,7 +109,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         return leftBehind;
     }
 
-    /** Builds the response to a peer's {@link MajorityFinder} request. */
+    /** Describes this node's view of the cluster, for a peer that is searching for a running majority. */
     public MajorityReport majorityReportFor(NodeName requester) throws IOException {
         if (!store.hasMajority() || store.raftLeader() == null) {
             throw new IOException("this node has no majority");
@@ -148,7 +148,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         try {
             ForceBootReport current = report;
             if (!store.hasMajority()) {
-                // Skip the first check: most nodes have a majority before the second.
+                // Do not search on the first check, because a starting node usually gains a majority within a second.
                 if (!isFirstCheck) {
                     findSurvivor();
                 }
@@ -184,7 +184,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         return responses.join();
     }
 
-    /** Returns false if this node was left behind despite its majority, which is impossible with two voters. */
+    /** Returns false if a peer was force-booted without this node. Only possible here with three or more voters. */
     private boolean confirmNotLeftBehind() throws IOException {
         if (store.voters().size() > 2) {
             findSurvivor();
@@ -195,8 +195,8 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     /**
-     * Searches for a node that serves in a newer generation, and prefers the one with the newest and most complete
-     * state. Does nothing while a settled node of this node's own generation is serving.
+     * Searches for a running node that was force-booted more recently than this one, and prefers the newest and most
+     * complete. Does nothing if a peer with this node's force_boot generation is serving and has passed the same check.
      */
     private void findSurvivor() throws IOException {
         MemberState state = settings.readState();
@@ -212,7 +212,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                     .filter(report -> report.generation() > localGeneration)
                     .max(Comparator.comparingInt(MajorityReport::generation)
                             .thenComparingInt(report -> report.formerCopies().size()))
-                    // A node that was already up finds the survivor again at its next start, after a message recount.
+                    // If already up, just restart: the next start recounts the messages and finds that peer again.
                     .ifPresent(survivor -> leftBehind.complete(new RestartReason(
                             survivor.node() + " went on without this node after force_boot",
                             report == null ? survivor : null,
@@ -226,7 +226,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         }
         for (MajorityReport peer : queryPeers(store.voters(), response -> false)) {
             if (peer.generation() < store.cluster().generation() && !peer.isSettled() && report != null) {
-                continue; // that node is about to discover this one, and rejoin
+                continue; // that peer has yet to notice the force_boot, and will then rejoin
             }
             if (peer.generation() != store.cluster().generation()
                     || !peer.voters().contains(store.localNode().value())) {
@@ -238,7 +238,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     private void warnIfTwoVoters() {
-        // A third member that rejoins as a learner is briefly without a vote.
+        // Count the members too, to avoid a false warning while a third node is rejoining as a learner.
         boolean hasTwoVoters =
                 store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
         if (hasTwoVoters && !hadTwoVoters) {
@@ -249,8 +249,8 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     /**
-     * Contacts the members that are down. A node that lost its disk, and has no peers configured, forms a new cluster.
-     * This request informs it of its original one.
+     * Contacts the members that are down. A node that lost its disk and has no peers configured forms a new cluster,
+     * and this request lets it discover its original cluster.
      */
     private void contactAbsentMembers() {
         ClusterImage image = store.cluster();

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the first start after force_boot, in which the survivor takes over every queue that it has a replica of:
+ * Runs the first start after force_boot, in which this node takes over every queue that it has a replica of:
  *
  * <pre>
  * NodeDown for the others -> own NodeUp -> ForceLeader where a policy would wait -> ForgetNode, if requested -> report
  * </pre>
  *
- * <p>This order makes every promotion lossy. All other replicas are therefore abandoned, regardless of their state in
- * the survivor's metadata, and are merged when they return. An interrupted start repeats all steps. Blocking, and not
- * thread-safe.
+ * <p>This order makes every promotion count as unclean. The other replicas' messages are therefore merged back when
+ * their nodes return, regardless of their state in this node's metadata. An interrupted start repeats all steps.
+ * Blocking, and not thread-safe.
  */
 final class ForcedStart {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStart.class);
@@ -46,7 +46,7 @@ final class ForcedStart {
         this.aborted = aborted;
     }
 
-    /** Starts the replicas, by force after a force_boot. {@code nodeUp} blocks until this node is recorded as up. */
+    /** Runs {@code nodeUp}, which blocks until this node is up. After a force_boot, also takes over the queues. */
     void run(ClusterLeave.StartupStep nodeUp, RecoveredMessageCounts recoveredCounts)
             throws IOException, InterruptedException, ExecutionException {
         List<NodeName> nodesToForget = settings.readState().forcedBootRemovals();

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements maintenance mode: a draining node refuses new clients, and closes connections at a limited rate. The
- * placement controller moves its leaders away, and this class requests them back on revival. Owned by its executor.
+ * placement controller moves its queue leaders away, and this class moves them back afterwards. Owned by its executor.
  */
 public final class Maintenance implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
@@ -53,7 +53,7 @@ public final class Maintenance implements MetadataListener {
         this.executor = executor;
     }
 
-    /** Ends any maintenance mode left from the previous run, because RabbitMQ scripts expect a restart to do so. */
+    /** Starts the listener, and ends any previous maintenance mode, as RabbitMQ scripts expect a restart to do. */
     public CompletionStage<?> start() {
         store.addListener(this);
         return clearPreviousDrain();

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the nodes of this cluster that are serving with a majority. Uses the control API, because Raft only reaches
- * nodes of the same generation. Logs once for each member that serves a different cluster. Thread-safe.
+ * Finds the nodes of this cluster that are serving with a majority. Uses the control API, because a force_boot
+ * separates the nodes into different Raft groups. Logs once for each member that serves a different cluster.
+ * Thread-safe.
  */
 public final class MajorityFinder {
     private static final Logger LOG = LoggerFactory.getLogger(MajorityFinder.class);

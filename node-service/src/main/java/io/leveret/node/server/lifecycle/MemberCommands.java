@@ -56,7 +56,7 @@ public final class MemberCommands implements MemberControl {
 
         ForceBootMonitor forceBootMonitor();
 
-        /** Completed, possibly by the caller, when the broker must be restarted. This aborts a blocked startup. */
+        /** Completes when the broker must restart. Callers may complete it, which also aborts a blocked startup. */
         CompletableFuture<RestartReason> restartReason();
     }
 
@@ -97,7 +97,7 @@ public final class MemberCommands implements MemberControl {
     public void forceBoot() {
         host.runWhileStopped(() -> {
             Optional<Roster> localRoster = clusterJoin.storedRoster();
-            // If another cluster claims this node, only reject the claim, as its own cluster may have other members.
+            // If the node is waiting to rejoin another cluster, only cancel that. Its own may have other members.
             if (localRoster.isEmpty() || !clusterJoin.files().rejectClaim(localRoster.get())) {
                 prepareForceBoot(Set.of());
             }
@@ -244,7 +244,7 @@ public final class MemberCommands implements MemberControl {
             clusterJoin.clearWaitReason();
             state.markStopped();
         }
-        // Throws if the peers have just rejected the log.
+        // Called for its exception: the check with the peers may just have discarded the Raft log.
         hasData();
         while (true) {
             Optional<List<QueueName>> lost =

@@ -30,14 +30,14 @@ public final class MemberStatus {
     private final RaftRoles roles;
     private final Map<NodeName, String> controlAddresses = new TreeMap<>();
 
-    /** The roster is null while the node belongs to no cluster, and the store while the process has no broker. */
+    /** {@code roster} is null if the node belongs to no cluster. {@code store} is null while the broker is stopped. */
     public MemberStatus(NodeConfig config, @Nullable Roster roster, @Nullable RatisMetadataStore store) {
         this.config = config;
         this.roster = roster;
         this.store = store;
         image = store == null ? ClusterImage.EMPTY : store.cluster();
         roles = store == null ? RaftRoles.UNKNOWN : RaftRoles.of(store);
-        // The image of a node that has not caught up may be much older than its roster.
+        // Without a majority, the local cluster metadata may be much older than the stored member list.
         Iterable<MemberAddress> members = store != null && store.hasMajority()
                 ? image.addresses().values()
                 : roster == null ? config.members() : roster.members();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RestartReason(String description, @Nullable MajorityReport survivor, boolean isOutvoted) {
 
-    /** Creates a reason that needs no preparation: the checks of the next start determine how to recover. */
+    /** Creates a reason for a plain restart, which leaves any recovery to the checks at the next start. */
     public static RestartReason of(String description) {
         return new RestartReason(description, null, false);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Updates the roster file and notifies a listener when the members in the metadata change. Has its own thread. */
+/** Saves the member list to disk, and notifies a listener, when cluster membership changes. Has its own thread. */
 final class RosterUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RosterUpdater.class);
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -29,8 +29,8 @@ final class RosterUpdater implements AutoCloseable {
     private @Nullable Roster storedRoster;
 
     /**
-     * Starts the updater. The store must have caught up, and contain this node's address. The listener receives the
-     * initial roster and every change.
+     * Starts the updater. The metadata store must have caught up, and contain this node's address. The listener
+     * receives the initial member list and every change.
      */
     RosterUpdater(
             MetadataStore store,
@@ -44,7 +44,7 @@ final class RosterUpdater implements AutoCloseable {
         this.listener = listener;
         worker = Worker.start("roster", this::step, faultHandler);
         MetadataListener metadataListener = (delta, image) -> {
-            // A node announces a new address before it is up, and needs its links in order to come up.
+            // An empty delta may be a peer's address change. That peer cannot come up until this node connects.
             if (delta.isReload() || !delta.nodes().isEmpty() || delta.equals(ClusterDelta.NONE)) {
                 worker.wakeUp();
             }
@@ -56,7 +56,7 @@ final class RosterUpdater implements AutoCloseable {
     private long step() {
         Roster roster =
                 new Roster(clusterId, List.copyOf(store.cluster().addresses().values()));
-        // A leaving node keeps its last roster, so that it can retry after an interruption.
+        // Keep the old member list once this node is removed, so that an interrupted leave can be retried.
         if (!roster.equals(storedRoster) && roster.contains(store.localNode())) {
             listener.accept(roster);
             try {

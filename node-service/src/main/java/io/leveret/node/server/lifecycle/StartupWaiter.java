@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits for a startup step, unless {@code aborted} completes exceptionally. Other nodes may be down for a long time, so
- * it logs once per {@code interval} instead of timing out.
+ * it logs a warning once per {@code interval} instead of timing out.
  */
 public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
     private static final Logger LOG = LoggerFactory.getLogger(StartupWaiter.class);

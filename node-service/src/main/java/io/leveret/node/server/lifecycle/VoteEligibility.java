@@ -7,24 +7,22 @@ import io.leveret.node.cluster.progress.ProgressMark;
 import java.util.Collection;
 import java.util.Comparator;
 
-/**
- * Whether a node's Raft log may vote, based on peer reports. If they differ, the earliest constant wins. Deterministic.
- */
+/** Whether a starting node may vote in Raft. If peers disagree, the constant declared first wins. Deterministic. */
 enum VoteEligibility {
     /** A peer with a majority does not list the node as a member. The node stays stopped. */
     FORGOTTEN,
-    /** A peer has seen a later state of the node. The node discards its log, and rejoins as a learner. */
+    /** The node's data is older than a peer has seen before. It discards its Raft log, and rejoins as a learner. */
     STALE,
-    /** A peer with a majority has no objection. */
+    /** A peer that is part of a running majority accepts the node's data, so the node may vote. */
     ADMITTED,
-    /** No objection from a majority, or from a peer with a running broker. A slower peer may still object. */
+    /** A majority, or one peer with a started broker, has responded without objection. Others may still object. */
     UNOPPOSED,
     /** Too few peers have responded. */
     UNDECIDED;
 
     /**
-     * Combines the reports of the peers that have metadata of this cluster into one verdict. The generation and the
-     * voter count, which includes this node, come from the local data directory.
+     * Combines the reports of the peers that have metadata of this cluster into one result. {@code generation} (raised
+     * by each force_boot) and {@code voters} (including this node) come from the local data directory.
      */
     static VoteEligibility of(
             Collection<PeerStartupReport> reports, int generation, ProgressMark progress, int voters) {
@@ -39,13 +37,13 @@ enum VoteEligibility {
         return this == FORGOTTEN || this == STALE;
     }
 
-    /** Returns the verdict for a single peer's report. */
+    /** Returns the eligibility that follows from a single peer's report. */
     static VoteEligibility fromReport(PeerStartupReport peer, int generation, ProgressMark progress) {
         boolean isServing = peer.state() == State.SERVING;
         if (isServing && !peer.isMember() && peer.generation() >= generation) {
             return FORGOTTEN;
         }
-        // Across generations, ForceBootMonitor decides who rejoins. A member replaced by an empty node has no vote.
+        // ForceBootMonitor handles differing generations. A non-voter here was replaced by an empty node.
         if (peer.generation() == generation
                 && (peer.seen().compareTo(progress) > 0 || (isServing && !peer.isVoter()))) {
             return STALE;

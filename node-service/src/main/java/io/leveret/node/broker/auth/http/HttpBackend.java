@@ -27,16 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates and authorizes through an HTTP service, using RabbitMQ's four requests. A response that is neither
- * allow nor deny counts as an outage. Error messages never quote a response, because it may echo the password.
- * Thread-safe. Bound: {@value #MAX_IN_FLIGHT} requests in flight.
+ * Authenticates and authorizes through an HTTP service, with the same requests as RabbitMQ's plugin. A response that is
+ * neither allow nor deny counts as an outage. Error messages never quote a response, because it may echo the password.
+ * Thread-safe. At most {@value #MAX_IN_FLIGHT} requests are in flight.
  */
 public final class HttpBackend implements AuthBackend {
     static final int MAX_IN_FLIGHT = 32;
     static final int MAX_BODY_BYTES = 16 << 10;
 
     private static final Set<Integer> SUCCESS_STATUSES = Set.of(200, 201);
-    /** Statuses that a client's name or password can cause. They count as throttled failures, not as outages. */
+    /** HTTP statuses that a bad user name or password can cause. They count as failed logins, not as outages. */
     private static final Set<Integer> LOGIN_REFUSED_STATUSES = Set.of(400, 401, 403, 414, 431);
     /** Statuses that a proxy returns when the service behind it is down. */
     private static final Set<Integer> OUTAGE_STATUSES = Set.of(502, 503, 504);
@@ -166,7 +166,7 @@ public final class HttpBackend implements AuthBackend {
         return form;
     }
 
-    /** Sends empty parameters instead of omitting them, because many services log an error for a missing one. */
+    /** Probes with an empty user name and password, because many services log an error if these are omitted. */
     @Override
     public CompletionStage<Void> probe() {
         return send(settings.user(), new Form("username", "").add("password", ""))

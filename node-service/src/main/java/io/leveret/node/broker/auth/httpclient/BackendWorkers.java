@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Runs a backend's slow tasks off the event loops. Thread-safe. Bound: {@value #MAX_QUEUED_TASKS} queued tasks. */
+/** A thread pool that keeps an authentication backend's slow tasks off the event loops. Thread-safe. */
 public final class BackendWorkers implements AutoCloseable {
     /** Queue capacity, enough for the clients of a failed node, which all reconnect at the same time. */
     static final int MAX_QUEUED_TASKS = 4_096;

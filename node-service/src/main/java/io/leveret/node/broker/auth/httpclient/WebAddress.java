@@ -15,7 +15,7 @@ public final class WebAddress {
         this.url = url;
     }
 
-    /** @throws IllegalArgumentException if the URL is invalid; the message omits it, as it may contain a password */
+    /** @throws IllegalArgumentException if the URL is invalid; the message omits the URL, which may hold a password */
     public static WebAddress parse(String text) {
         try {
             URL url = new URI(text).toURL();
@@ -26,7 +26,7 @@ public final class WebAddress {
                 return new WebAddress(url);
             }
         } catch (URISyntaxException | MalformedURLException | IllegalArgumentException e) {
-            // Not chained, because their messages contain the URL.
+            // Do not chain the exception, because its message contains the URL.
         }
         throw new IllegalArgumentException("invalid URL (expected one such as https://host:8443/path)");
     }

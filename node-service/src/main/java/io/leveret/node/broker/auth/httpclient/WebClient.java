@@ -32,7 +32,7 @@ public final class WebClient {
     private final Duration readTimeout;
     private final int maxBodyBytes;
 
-    /** @param body empty unless the status is a success. It may echo a password. */
+    /** @param body the response body, which may contain a password; empty for an error status */
     public record Response(int status, String body) {
         @Override
         public String toString() {
@@ -80,7 +80,7 @@ public final class WebClient {
     @SuppressWarnings("IllegalCatch") // the JDK may throw anything when another thread disconnects
     private Response execute(WebAddress address, HttpURLConnection request, @Nullable String form) throws IOException {
         Duration timeout = connectTimeout.plus(readTimeout);
-        // A disconnect would block while the body is being read, so the reader checks the deadline itself.
+        // disconnect() blocks while the body is being read, so readBody() checks the deadline itself.
         AtomicBoolean awaitsHeaders = new AtomicBoolean(true);
         Deadline deadline = new Deadline(timeout, () -> {
             if (awaitsHeaders.get()) {

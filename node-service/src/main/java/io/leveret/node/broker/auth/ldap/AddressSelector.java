@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Decides in which order the addresses of a host name are tried. An Active Directory domain has one address per
- * controller, and DNS shuffles them. Thread-safe. Bound: {@link #MAX_FAILED} addresses.
+ * controller, and DNS shuffles them. Thread-safe. Tracks at most {@link #MAX_FAILED} failed addresses.
  */
 final class AddressSelector {
     /** Maximum number of addresses per connection attempt. They share a single timeout. */

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Connection implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** Result codes that indicate an outage. Others can depend on the user or entry, so clients can provoke them. */
+    /** Result codes that indicate an outage. Other codes are excluded, because a client's input can cause them. */
     private static final Set<ResultCode> OUTAGE_CODES = Set.of(
             ResultCode.BUSY,
             ResultCode.UNAVAILABLE,
@@ -38,7 +38,7 @@ final class Connection implements Directory {
             ResultCode.CONFIDENTIALITY_REQUIRED,
             ResultCode.STRONG_AUTH_REQUIRED);
 
-    /** Result codes with which the server aborts a search. They imply nothing about the entry. */
+    /** Result codes of an aborted search, which leaves open whether the entry exists. */
     private static final Set<ResultCode> ABORTED_SEARCH_CODES =
             Set.of(ResultCode.TIME_LIMIT_EXCEEDED, ResultCode.ADMIN_LIMIT_EXCEEDED, ResultCode.OPERATIONS_ERROR);
 
@@ -61,7 +61,7 @@ final class Connection implements Directory {
         return identity;
     }
 
-    /** @throws RejectedException if the server refuses the bind, unless it is anonymous */
+    /** @throws RejectedException if the server refuses the bind; a refused anonymous bind is ignored */
     void bind(Identity target) throws RejectedException {
         // A failed bind leaves the connection anonymous.
         identity = Identity.ANONYMOUS;
@@ -140,7 +140,7 @@ final class Connection implements Directory {
         return new RejectedException(formatResult(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
     }
 
-    /** Describes the cause itself, because the library's messages include the request and the library version. */
+    /** Converts an error. Avoids the LDAP library's message, which includes the request and the library version. */
     ServerFailedException toServerFailure(Exception error) {
         IOException ioCause = null;
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
@@ -160,7 +160,7 @@ final class Connection implements Directory {
                 : Causes.describe(cause == null ? error : cause);
     }
 
-    /** Adds the diagnostic message, which alone distinguishes a locked Active Directory account from a bad password. */
+    /** Formats an LDAP error with its diagnostic message, the only sign of a locked Active Directory account. */
     private static String formatResult(LDAPException e) {
         String detail = ResultCode.isClientSideResultCode(e.getResultCode()) ? null : e.getDiagnosticMessage();
         return e.getResultCode().getName()

@@ -123,8 +123,8 @@ final class Connector {
     }
 
     /**
-     * Returns whether the certificate matches the name only through a wildcard. Java accepts that, as for HTTPS, but
-     * Erlang only accepts a wildcard in an alternative name if configured to.
+     * Returns whether the certificate matches the host name only through a wildcard. Java always accepts such a match,
+     * whereas RabbitMQ accepts a wildcard in a subject alternative name only if configured to.
      */
     private static boolean matchesOnlyByWildcard(SSLSession session, String name) throws SSLException {
         Collection<List<?>> altNames;
@@ -140,7 +140,7 @@ final class Connector {
                 && names.stream().noneMatch(name::equalsIgnoreCase);
     }
 
-    /** Supplies the library with an already connected socket. */
+    /** Supplies the LDAP library with an already connected socket. */
     private static final class ConnectedSocketFactory extends SocketFactory {
         private final Socket socket;
 

@@ -17,6 +17,6 @@ interface Directory {
     /** Returns the entries whose attribute has any of the given values. */
     SearchMatches search(String base, Depth depth, String attribute, List<String> values) throws RejectedException;
 
-    /** Returns the attribute's values from the first entry that has it, if any, keyed by the server's spelling. */
+    /** Reads an attribute from the first entry that has it. The map key is its name as the server spells it. */
     Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException;
 }

@@ -37,7 +37,7 @@ public record Identity(
         return !isUser() && !equals(ANONYMOUS);
     }
 
-    /** Compares name and password only, because the two service account settings often refer to the same account. */
+    /** Compares only name and password, because two different settings often configure the same service account. */
     boolean hasSameCredentials(Identity other) {
         return name.equals(other.name) && password.equals(other.password);
     }

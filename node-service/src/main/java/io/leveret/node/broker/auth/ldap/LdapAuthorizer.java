@@ -22,7 +22,7 @@ final class LdapAuthorizer implements Authorizer {
     private final Queries queries;
     private final ServerPool servers;
 
-    /** @param searchAccount null if no query needed the server on the node where the user logged in */
+    /** @param searchAccount the account for LDAP searches; null if the queries needed none at login time */
     LdapAuthorizer(String user, String dn, @Nullable Identity searchAccount, Queries queries, ServerPool servers) {
         this.user = user;
         this.dn = dn;

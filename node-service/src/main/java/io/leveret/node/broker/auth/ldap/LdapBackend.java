@@ -73,7 +73,7 @@ final class LdapBackend implements AuthBackend {
         return CompletableFuture.completedFuture(new LoginResult.Refused(reason));
     }
 
-    /** One login, with its expanded {@code user_dn_pattern}. A certificate login binds as the query account. */
+    /** A login in progress. For a certificate login, the identity is the {@code other_bind} service account. */
     private record LoginAttempt(String user, String expandedDn, Identity identity, Consumer<String> notes) {}
 
     private CompletionStage<LoginResult> logIn(LoginAttempt login) {
@@ -89,7 +89,7 @@ final class LdapBackend implements AuthBackend {
     private LoginResult logIn(LoginAttempt login, Request request) throws RejectedException {
         Lookup lookup = settings.lookup();
         Identity searchAccount = lookup == null ? null : lookup.account();
-        // As in RabbitMQ, a login by certificate skips the lookup before the bind.
+        // Look up the user's DN before binding, except for a certificate login, as in RabbitMQ.
         if (lookup != null && searchAccount != null && login.identity().isUser()) {
             String dn = request.call(
                     Purpose.SEARCH, searchAccount, conn -> findUserDn(lookup, login.expandedDn(), conn, login.notes()));
@@ -199,7 +199,7 @@ final class LdapBackend implements AuthBackend {
         }
     }
 
-    /** Verifies the group base. In a query, a wrong base would go unnoticed, as if nobody were a member. */
+    /** Checks that the base DN for groups exists. Otherwise all group queries would silently find no members. */
     private static Directory.SearchMatches verifyGroupBase(String base, Directory directory) {
         try {
             return directory.search(base, Directory.Depth.BASE, "objectClass", List.of("top"));

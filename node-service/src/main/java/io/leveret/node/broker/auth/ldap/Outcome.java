@@ -6,9 +6,9 @@ enum Outcome {
     NO,
     /** Evaluation failed, as for a missing group. A later operand of an {@code or} may still grant access. */
     ERROR,
-    /** The whole query denies access. RabbitMQ crashes in these cases, such as an error inside {@code not}. */
+    /** Evaluation is aborted, and access is denied. Used where RabbitMQ crashes, as on an error inside {@code not}. */
     ABORTED,
-    /** The result depends on the server or on a resource name, which this evaluation does not have. */
+    /** The query cannot be evaluated without the LDAP server, or without a specific resource name. */
     UNKNOWN;
 
     static Outcome of(boolean isTrue) {

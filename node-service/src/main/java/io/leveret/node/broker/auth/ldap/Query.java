@@ -101,7 +101,7 @@ interface Query {
 
     /**
      * Matches a regular expression. One side may be a multi-valued attribute, and then any of its values may match.
-     * Bound: {@link #MAX_CACHED_PATTERNS} compiled expressions.
+     * Caches at most {@link #MAX_CACHED_PATTERNS} compiled expressions.
      */
     final class Match implements Query {
         /** Size of the pattern cache. An expression with a variable is compiled separately for each user. */

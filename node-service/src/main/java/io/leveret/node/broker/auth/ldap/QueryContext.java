@@ -10,21 +10,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The variables, and optionally the directory, for the queries of one login or check. Not thread-safe. */
+/** The variables and the optional LDAP connection used to evaluate one login or access check. Not thread-safe. */
 final class QueryContext {
     private final Variables variables;
     private final @Nullable Directory directory;
     private final Consumer<String> notes;
     private final Map<NestedGroups.Search, NestedGroups> groupCache = new HashMap<>();
 
-    /** The values of a string or attribute operand. The failure is null if it was resolved, even to no values. */
+    /** The values of a query operand, which may be empty. {@code failure} is null if the operand was resolved. */
     record Resolved(List<String> values, @Nullable Outcome failure) {}
 
     private interface Lookup {
         Outcome apply(String dn, Directory directory) throws RejectedException;
     }
 
-    /** @param directory null to evaluate without the server, and so without blocking */
+    /** @param directory the LDAP server to search; null to evaluate offline, without blocking */
     QueryContext(Variables variables, @Nullable Directory directory, Consumer<String> notes) {
         this.variables = variables;
         this.directory = directory;
@@ -67,7 +67,7 @@ final class QueryContext {
                         spellingMismatch(name, found.keySet().iterator().next()));
             }
             List<String> values = found.getOrDefault(name, List.of());
-            // The attribute could be a secret, so its values are left out of the note.
+            // Report only the number of values, because the attribute could be a secret.
             notes.accept(dn + " has " + values.size() + " values of " + name);
             return new Resolved(values, null);
         } catch (RejectedException e) {
@@ -129,8 +129,8 @@ final class QueryContext {
     }
 
     /**
-     * Returns an error for a name that is spelled differently on the server. RabbitMQ compares names as strings, so a
-     * match would allow more than RabbitMQ does, and so would a mismatch inside {@code not}.
+     * Returns an error for a name that the server spells differently. RabbitMQ compares names as strings, so treating
+     * it as a match could grant more access than RabbitMQ does. So could a plain mismatch inside {@code not}.
      */
     private Outcome spellingMismatch(String name, String actual) {
         return withNote(Outcome.ERROR, "the query has " + name + ", but must spell it as the server does: " + actual);

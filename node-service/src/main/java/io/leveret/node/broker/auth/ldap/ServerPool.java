@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the LDAP servers, their idle connections, and the worker threads that block on them. A failed server is tried
- * last until a probe reaches it, so that only the probe waits for its timeout. Thread-safe. Bound:
+ * last until a probe reaches it, so that only the probe waits for its timeout. Thread-safe. Queues at most
  * {@link #MAX_QUEUED} requests.
  */
 final class ServerPool implements AutoCloseable {
@@ -33,7 +33,7 @@ final class ServerPool implements AutoCloseable {
     /** Maximum number of queued requests, enough for the reconnecting clients of a failed node. */
     static final int MAX_QUEUED = 4_096;
 
-    /** Maximum age of a reused bind, since a bind survives a password change or the disabling of the account. */
+    /** How long a bind may be reused. Limited because a bind stays valid after a password change or account lock. */
     static final Duration MAX_BIND_AGE = Duration.ofSeconds(30);
 
     private final ServerSettings settings;
@@ -45,11 +45,11 @@ final class ServerPool implements AutoCloseable {
     private volatile boolean isClosed;
 
     enum Purpose {
-        /** Always binds, in order to verify the password. */
+        /** A login, which always binds again in order to verify the password. */
         LOGIN,
-        /** May reuse an earlier bind. */
+        /** A search, which may reuse a connection that is already bound. */
         SEARCH,
-        /** Always binds, and tries the servers in their configured order, including failed ones. */
+        /** A health check, which always binds, and tries all servers in their configured order, even failed ones. */
         PROBE
     }
 
@@ -94,7 +94,7 @@ final class ServerPool implements AutoCloseable {
         servers.forEach(Server::closeIdle);
     }
 
-    /** One login, check or probe. Not thread-safe. */
+    /** One login, access check or health probe, whose LDAP operations share a deadline. Not thread-safe. */
     final class Request {
         private final long deadline;
 
@@ -192,7 +192,7 @@ final class ServerPool implements AutoCloseable {
         }
     }
 
-    /** Returns whether the time is at least {@code age} away from now, in either direction, as clocks can go back. */
+    /** Returns whether the time is at least {@code age} ago, or as far in the future if the clock was set back. */
     private boolean isOlderThan(long time, Duration age) {
         return Math.abs(clock.getAsLong() - time) >= age.toMillis();
     }
@@ -209,7 +209,7 @@ final class ServerPool implements AutoCloseable {
             this.host = host;
         }
 
-        /** Takes an idle connection bound as this identity, or else any without a service account. Null if none. */
+        /** Takes an idle connection, preferably bound as this identity. Skips other service accounts. Null if none. */
         synchronized @Nullable PooledConnection acquire(Identity identity) {
             PooledConnection chosen = null;
             for (PooledConnection pooled : idle) {
@@ -248,7 +248,7 @@ final class ServerPool implements AutoCloseable {
             return hasFailed;
         }
 
-        /** @param reason null if the server has responded */
+        /** @param reason why the server has failed; null to mark it as healthy */
         synchronized void setFailure(@Nullable String reason) {
             if (reason != null && !hasFailed) {
                 LOG.warn("LDAP server {} has failed: {}", this, reason);

@@ -18,8 +18,8 @@ public record ServerSettings(
         List<String> hosts, int port, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
 
     /**
-     * Default time for all attempts. Even with the margin, an outage is reported before the client's handshake times
-     * out after 10 seconds.
+     * Default total timeout of all attempts. It is short enough, even with {@link #TIMEOUT_MARGIN}, to report an outage
+     * before the client's handshake times out after 10 seconds.
      */
     private static final Duration DEFAULT_TOTAL_TIMEOUT = Duration.ofSeconds(8);
 

@@ -11,13 +11,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Binds the service accounts, and backs off after a wrong password, because Active Directory locks an account after a
- * few failures. Thread-safe. Bound: the two configured accounts.
+ * few failures. Thread-safe. Tracks only the two configured accounts.
  */
 final class ServiceAccountBinder {
     static final Duration BACKOFF = Duration.ofMinutes(1);
 
     private final LongSupplier clock;
-    /** Keyed by name and password, because the two settings often refer to the same account. */
+    /** The last refused bind of each account. Keyed by name and password, as two settings may share an account. */
     private final Map<List<String>, Refusal> refusals = new ConcurrentHashMap<>();
     /** Binds in progress, keyed by host, name and password. */
     private final Map<List<String>, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
@@ -36,7 +36,7 @@ final class ServiceAccountBinder {
         }
     }
 
-    /** Binds, blocking. Concurrent binds wait for the first, so a burst of logins tries a wrong password only once. */
+    /** Binds, and blocks. Concurrent callers wait for the first bind, so that a wrong password is tried only once. */
     void bind(Connection connection, String host, Identity account) {
         List<String> key = List.of(host, account.name(), account.password());
         CompletableFuture<Boolean> thisBind = new CompletableFuture<>();

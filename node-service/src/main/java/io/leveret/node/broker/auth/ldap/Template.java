@@ -57,7 +57,7 @@ public final class Template {
             return source;
         }
         StringBuilder text = new StringBuilder();
-        // Before the first "attribute=", a value is a whole DN or another form of name, so it is not escaped.
+        // Escape only values that follow "attribute=". An earlier value is a complete DN or user name.
         boolean isAttributeValue = false;
         boolean isQuoted = false;
         for (int i = 0; i < variables.size(); i++) {
@@ -68,7 +68,7 @@ public final class Template {
             text.append(literals.get(i));
             isAttributeValue |= syntax == Syntax.DN && literals.get(i).contains("=");
             if (syntax == Syntax.REGEX) {
-                // Suspend an open \Q around the value, which could itself contain \E.
+                // Inside a \Q...\E section, close and reopen the quoting, because the value could contain \E.
                 isQuoted = endsQuoted(literals.get(i), isQuoted);
                 text.append(isQuoted ? "\\E" : "");
                 appendToRegex(value, text);

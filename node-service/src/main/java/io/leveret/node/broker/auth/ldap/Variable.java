@@ -14,7 +14,7 @@ enum Variable {
     NAME("name"),
     PERMISSION("permission"),
     ROUTING_KEY("routing_key"),
-    /** This variable and the next never have a value, because RabbitMQ sets them only for MQTT. */
+    /** The two client id variables are always unset, because RabbitMQ sets them only for MQTT. */
     CLIENT_ID("client_id"),
     TOPIC_CLIENT_ID("variable_map.client_id");
 

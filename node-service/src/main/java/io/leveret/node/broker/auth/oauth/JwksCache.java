@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the last JWKS that was fetched successfully from one provider. Concurrent callers share a single fetch. Nimbus
  * has such a cache, but it blocks its callers and hides an outage from the health check. Thread-safe and non-blocking.
- * Bound: one JWKS.
  */
 final class JwksCache {
     /**
@@ -42,11 +41,11 @@ final class JwksCache {
         this.currentTimeMillis = currentTimeMillis;
     }
 
-    /** Returns the key, or empty if the provider has none. Fails if it is not cached and the provider is down. */
+    /** Returns the signing key with this id, or empty. Fails if the key is not cached and the provider is down. */
     synchronized CompletionStage<Optional<SigningKey>> find(String id) {
         Optional<SigningKey> cached = cachedKey(id);
         if (cached.isEmpty()) {
-            // Misses have their own rate limit, so that a probe just before a key rotation cannot delay the new key.
+            // Cache misses are rate-limited separately, so that a recent health probe cannot delay a rotated key.
             if (!isProviderDown && fetch.isDone() && !isWithin(lastMissMillis, MIN_FETCH_INTERVAL)) {
                 lastMissMillis = currentTimeMillis.getAsLong();
                 startFetch();
@@ -86,7 +85,7 @@ final class JwksCache {
         return Optional.ofNullable(isWithin(succeededAtMillis, EXPIRE_AFTER) ? keys.get(id) : null);
     }
 
-    /** Uses the absolute difference, so that fetches continue if the clock is set back. */
+    /** Returns whether the timestamp is recent. Uses the absolute difference, in case the clock is set back. */
     private boolean isWithin(long sinceMillis, Duration duration) {
         return Math.abs(currentTimeMillis.getAsLong() - sinceMillis) < duration.toMillis();
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OAuthBackend implements AuthBackend {
     private static final Pattern JWT = Pattern.compile("[\\w=-]++\\.[\\w=-]++\\.[\\w=-]*+");
-    /** Shorter than the AMQP handshake timeout of 10 seconds. A slower fetch continues, and serves the next login. */
+    /** Login timeout, below the AMQP handshake's 10 seconds. A slower key fetch continues in the background. */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final OAuthSettings settings;

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the tokens of one audience.
+ * The settings of one OAuth 2 resource server, which apply to the tokens that name it as their audience.
  *
  * @param type the type of the {@code authorization_details} entries to use; empty for none
  * @param additionalScopesKey the name of a claim with additional scopes; empty for none

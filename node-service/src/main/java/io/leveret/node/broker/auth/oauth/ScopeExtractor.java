@@ -43,7 +43,7 @@ final class ScopeExtractor {
         return scopes;
     }
 
-    /** Drops all other scopes, as RabbitMQ 3.13.7 does, so that the same configuration grants no extra permissions. */
+    /** Keeps only the given scopes. RabbitMQ 3.13.7 does the same, and this broker must not grant more access. */
     private static void retainOnly(Set<String> scopes, List<String> retained, String key, Consumer<String> notes) {
         scopes.stream()
                 .filter(scope -> !retained.contains(scope))

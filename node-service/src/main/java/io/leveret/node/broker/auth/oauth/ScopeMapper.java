@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Maps a token's scopes to tags and {@link TokenAuthorizer} state, and reports dropped scopes. Deterministic. */
+/** Converts a token's scopes to user tags and permissions, and reports the scopes that it drops. Deterministic. */
 final class ScopeMapper {
     private static final String TAG_PREFIX = "tag:";
-    /** Matches a variable or an unbalanced brace. RabbitMQ rejects the latter, and names with a dot or an asterisk. */
+    /** Matches a variable, or else a lone opening brace. As in RabbitMQ, variable names cannot contain "." or "*". */
     private static final Pattern VARIABLE = Pattern.compile("\\{(?:([^{}.*]+)})?");
 
     private final Map<String, Object> claims;
@@ -70,7 +70,7 @@ final class ScopeMapper {
             String name = variable.group(1);
             String value =
                     variable.group().equals(TokenAuthorizer.VHOST_VARIABLE) ? TokenAuthorizer.VHOST_VARIABLE : null;
-            // RabbitMQ converts these two claims to lists, so they cannot be used as variables.
+            // "aud" and "scope" cannot be used as variables, because RabbitMQ converts these claims to lists.
             if (value == null && name != null && !name.equals("aud") && !name.equals("scope")) {
                 value = claims.get(name) instanceof String claim ? TokenAuthorizer.escape(claim) : null;
             }

@@ -64,7 +64,7 @@ public final class SigningKey {
     }
 
     private static PublicKey parsePem(String text) {
-        // In advanced.config the lines are often indented.
+        // Strip the indentation that PEM text often has in RabbitMQ's advanced.config.
         try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+", "")))) {
             Object pem = parser.readObject();
             if ((pem instanceof X509CertificateHolder certificate ? certificate.getSubjectPublicKeyInfo() : pem)
@@ -72,12 +72,12 @@ public final class SigningKey {
                 return new JcaPEMKeyConverter().getPublicKey(keyInfo);
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            // Rejected below.
+            // Fall through to the exception below.
         }
         throw new IllegalArgumentException("expected a public key or a certificate in PEM, or a JWK");
     }
 
-    /** Reads only the fields that define the key, because providers add others that a strict parser rejects. */
+    /** Parses a JWK. Reads only the fields that define the key, as providers add others that strict parsers reject. */
     public static SigningKey ofJwk(Map<?, ?> jwk) {
         String requiredAlgorithm = jwk.get("alg") instanceof String name && ALGORITHMS.contains(name) ? name : null;
         try {
@@ -151,13 +151,13 @@ public final class SigningKey {
             } else if (key instanceof ECPublicKey ec) {
                 return token.verify(new ECDSAVerifier(ec));
             } else if (key instanceof EdECPublicKey edwardsKey) {
-                // Nimbus would need an additional library for EdDSA.
+                // Use the JDK, because Nimbus would need an additional library for EdDSA.
                 Signature verifier = Signature.getInstance("EdDSA");
                 verifier.initVerify(edwardsKey);
                 verifier.update(token.getSigningInput());
                 return verifier.verify(signature);
             }
-            // Nimbus rejects the short secrets that RabbitMQ accepts.
+            // Use the JDK for HMAC, because Nimbus rejects the short secrets that RabbitMQ accepts.
             Mac mac = Mac.getInstance(token.getHeader().getAlgorithm().getName().replace("HS", "HmacSHA"));
             mac.init(key);
             return MessageDigest.isEqual(mac.doFinal(token.getSigningInput()), signature);

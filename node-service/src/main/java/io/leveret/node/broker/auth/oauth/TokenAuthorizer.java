@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes by a token's scopes, which the account's state lists without their prefix. A scope with variables is
- * listed a second time, prefixed with {@link #TOPIC_PREFIX} and with the claims substituted. That form only
- * applies to routing keys. Thread-safe.
+ * Checks access against a token's scopes, which the account's state holds without their prefix. A scope with variables
+ * has a second entry, which starts with {@link #TOPIC_PREFIX} and has the claims substituted. That entry only applies
+ * to routing keys. Thread-safe.
  */
 final class TokenAuthorizer implements Authorizer {
     static final String TOPIC_PREFIX = "topic ";
@@ -21,7 +21,7 @@ final class TokenAuthorizer implements Authorizer {
 
     private final List<Scope> scopes = new ArrayList<>();
     private final List<String> templates = new ArrayList<>();
-    /** The templates expanded for the most recent vhost. A connection has only one, so they are parsed once. */
+    /** Caches the topic scopes as expanded for the last vhost. One entry suffices, as a connection has one vhost. */
     private volatile @Nullable ExpandedScopes expanded;
 
     private record ExpandedScopes(VhostName vhost, List<Scope> scopes) {}
@@ -38,8 +38,8 @@ final class TokenAuthorizer implements Authorizer {
     }
 
     /**
-     * Escapes a variable's value for use in a scope, so that an asterisk is not a wildcard. Returns null for a value
-     * that RabbitMQ would split or decode, and that would therefore not match itself in RabbitMQ.
+     * Escapes a variable's value for use in a scope, so that an asterisk is not a wildcard. Returns null if the value
+     * contains "/", "%" or "+", because RabbitMQ would split or decode it, and then fail to match it.
      */
     static @Nullable String escape(String value) {
         return value.chars().anyMatch(c -> c == '/' || c == '%' || c == '+')
@@ -73,7 +73,7 @@ final class TokenAuthorizer implements Authorizer {
     @Override
     public List<Scope> scopesIn(VhostName vhost) {
         List<Scope> plainScopes = restrictToVhost(vhost, scopes);
-        // A listed scope also grants access to its resources, so omit topic scopes that no plain scope covers.
+        // A returned topic scope would also grant access to the exchange, so omit it unless a plain scope does too.
         Stream<Scope> topics = restrictToVhost(vhost, topicScopes(vhost)).stream()
                 .filter(topic -> plainScopes.stream().anyMatch(scope -> coversNames(scope, topic)));
         return Stream.concat(plainScopes.stream(), topics).distinct().toList();

@@ -73,7 +73,7 @@ final class ChunkList {
         return slot < 0 || !array[position].isLive(slot) ? NOT_FOUND : (long) position << 32 | slot;
     }
 
-    /** Returns the position of the last chunk starting at or before the id; less than {@link #head} if none does. */
+    /** Returns the position of the last chunk that starts at or before the id, or a value below {@link #head}. */
     int floor(long epoch, long index) {
         if (lastFloor >= head
                 && lastFloor < end
@@ -204,7 +204,7 @@ final class ChunkList {
         return chunk.count < LiveChunk.MAX_SLOTS && chunk.canStoreIndex(index);
     }
 
-    /** After a split, removes either half if it has no live messages. */
+    /** Removes one of the two chunks that result from a split if it contains only removed messages. */
     private void removeEmptyHalf(int right) {
         LiveChunk left = array[right - 1];
         if (array[right].liveCount == 0) {

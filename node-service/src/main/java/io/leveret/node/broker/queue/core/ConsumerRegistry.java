@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerRegistry {
     /** All consumers, in subscription order. */
     private final Set<SubscriptionState> consumers = new LinkedHashSet<>();
-    /** All subscriptions that may have unsettled deliveries, including cancelled and passive ones. */
+    /** All subscriptions that may have unacked deliveries, including cancelled ones and those for basic.get. */
     private final Set<SubscriptionState> subscriptions = new LinkedHashSet<>();
 
     private final DeliveryScheduler scheduler = new DeliveryScheduler();
-    /** Callbacks of the bridges that fetch messages for these consumers. Null if there are none, as is usual. */
+    /** Callbacks that notify on-demand bridges, such as federation links, when the consumers are gone. Usually null. */
     private @Nullable Set<Runnable> demandListeners;
 
     private boolean isSingleActive;

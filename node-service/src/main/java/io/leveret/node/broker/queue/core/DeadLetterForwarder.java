@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
  * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets drop ids
  * </pre>
  *
- * Bounds: at most {@link #MAX_IN_FLIGHT} in flight, with memory reserved from the {@link MessagePool} before a body is
- * read or sent. Expiry and max-length drops pause at {@link #MAX_WAITING} waiting messages. Deliveries pause at
- * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Dead letters that make no progress move to
- * {@link Use#STALLED} if other queues are waiting for their memory.
+ * At most {@link #MAX_IN_FLIGHT} messages are in flight, with memory reserved from the {@link MessagePool} before a
+ * body is read or sent. Expiry and max-length drops pause at {@link #MAX_WAITING} waiting messages. Deliveries pause at
+ * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Dead letters that make no progress are
+ * charged to the {@link Use#STALLED} quota instead if other queues are waiting for memory.
  */
 final class DeadLetterForwarder {
     static final int MAX_IN_FLIGHT = 256;
     static final int MAX_WAITING = 1024;
     /** Maximum backlog of messages rejected by consumers. At two small objects each, that is a few megabytes. */
     static final int MAX_REJECTED = 1 << 16;
-    /** Maximum dead letters in flight for refused publishes, which are not in the queue. Any more are dropped. */
+    /** Maximum number of refused publishes (reject-publish-dlx) being dead-lettered at a time. The rest are dropped. */
     static final int MAX_REFUSED = 4096;
 
-    /** A queue may always have one dead letter of this size in flight, even if unavailable targets exhaust the pool. */
+    /** One dead letter up to this size may always be in flight, even if other queues have exhausted the memory pool. */
     private static final int GUARANTEED_BYTES = 4 << 10;
 
     private static final long STALL_CHECK_NANOS = 1_000_000_000;
     private static final int STALL_CHECKS = 2;
-    /** Number of stall checks without a commit after which publishes are no longer throttled. */
+    /** Publisher throttling ends after this many consecutive checks in which no dead letter was committed. */
     private static final int MAX_THROTTLED_CHECKS = 5;
 
     private final SerialExecutor executor;
@@ -55,7 +55,7 @@ final class DeadLetterForwarder {
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>();
     private int inFlight;
     private int inFlightRefused;
-    /** The bytes claimed for the first waiting message, or 0 if there is no claim. */
+    /** The bytes requested from the memory pool for the first waiting message, or 0 if there is no such request. */
     private long claimedBytes;
 
     /** The bytes in flight that count against {@link #memory}. */
@@ -65,7 +65,7 @@ final class DeadLetterForwarder {
 
     private boolean isStallCheckScheduled;
     private int idleChecks;
-    /** Set when the dead letters of refused publishes exceed {@link #memory}; cleared once none is in flight. */
+    /** Set when dead-lettered refused publishes exceed the {@link #memory} quota, until all of them are committed. */
     private boolean isOverflowing;
 
     private @Nullable Runnable onThrottleEnd;
@@ -74,7 +74,7 @@ final class DeadLetterForwarder {
     private boolean isClosed;
     /** All messages before this id have left the queue, and their removal is committed. */
     private MessageId floor = MessageId.ZERO;
-    /** The next floor, which takes effect once {@link #nextFloorEvent} is committed. */
+    /** The next value of {@link #floor}, which takes effect once {@link #nextFloorEvent} is committed. */
     private @Nullable MessageId nextFloor;
 
     private MessageId nextFloorEvent = MessageId.ZERO;
@@ -84,10 +84,10 @@ final class DeadLetterForwarder {
     /** A dead letter and the bytes reserved for it. */
     private record ReservedDeadLetter(PendingDeadLetter pending, long bytes) {}
 
-    /** Dead letters whose settlement is committed once the given event is. */
+    /** Dead letters whose removal from this queue becomes final when the given log event is committed. */
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
 
-    /** {@code onProgress} runs when a dead letter is committed or read from disk, or memory is granted. */
+    /** {@code onProgress} runs when a dead letter is committed or read from disk, or memory becomes available. */
     DeadLetterForwarder(
             SerialExecutor executor,
             LiveMessages live,
@@ -132,7 +132,7 @@ final class DeadLetterForwarder {
 
     /**
      * Sends a refused publish to the dead-letter exchange. The message is already in memory and cannot wait on disk, so
-     * any excess is charged to {@link Use#STALLED}, and further publishes are throttled.
+     * memory beyond the normal quota is charged to {@link Use#STALLED}, and further publishes are throttled.
      */
     void sendRefusedPublish(Message message) {
         int bytes = message.memoryBytes();
@@ -208,7 +208,7 @@ final class DeadLetterForwarder {
             }
         }
         if (claimedBytes > 0 && !isClaimPending) {
-            memory.release(claimedBytes); // the claimed message has left the queue
+            memory.release(claimedBytes); // the message that this memory was for is gone
             claimedBytes = 0;
         }
 
@@ -218,7 +218,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /** Keeps a queue with an unavailable target from filling {@link Use#STALLED}. Its next commit triggers a retry. */
+    /** Whether this queue has used up its part of the {@link Use#STALLED} quota, and must wait for a commit. */
     private boolean isStalledLimitReached(long bytes) {
         return stalledBytes > 0 && inFlight > 0 && stalledBytes + bytes > pool.limit(Use.DEAD_LETTERS) / 4;
     }
@@ -259,7 +259,7 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /** Releases a committed dead letter's memory, active bytes first, as stalled ones may still be in flight. */
+    /** Releases a committed dead letter's memory: first from {@link #memory}, then from {@link #stalledMemory}. */
     private void release(long bytes) {
         long active = Math.min(bytes, activeBytes);
         activeBytes -= active;
@@ -279,10 +279,11 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /** Reserves memory while nothing is in flight. After a false result, {@link #onProgress} signals the grant. */
+    /** Reserves memory for the first dead letter in flight. If false, {@link #onProgress} runs once it is granted. */
     private boolean claim(long bytes) {
         if (claimedBytes == 0) {
-            // The pool always grants a holder its first small message, which adds up with thousands of queues.
+            // Round the request up, unless it is tiny: the pool always grants a queue's first small request, and with
+            // thousands of queues these would add up.
             claimedBytes = bytes <= GUARANTEED_BYTES ? bytes : Math.max(bytes, MessagePool.SMALL_BYTES + 1);
             isClaimPending = !memory.claim(claimedBytes, () -> executor.execute(this::onClaimGranted));
         }
@@ -340,7 +341,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /** Called when all settlements so far have been appended to the log, whose last event is now the given one. */
+    /** Called when the removals of all forwarded dead letters are in the log, which now ends at the given event. */
     void onLogged(MessageId event) {
         if (!settlingIds.isEmpty()) {
             uncommittedSettles.add(new UncommittedSettle(event, settlingIds.build()));
@@ -348,8 +349,8 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * Called when the log is committed up to {@code commitPoint}. Notifies the targets of the dead letters settled by
-     * then, so that they can discard the ids.
+     * Called when the log is committed up to {@code commitPoint}. Reports to the target queues which dead letters have
+     * permanently left this queue, so that they can discard their deduplication ids.
      */
     void onCommitted(MessageId commitPoint, MessageId logEnd) {
         UncommittedSettle first = uncommittedSettles.peek();
@@ -369,8 +370,8 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * Makes the oldest message the next floor. It takes effect only when the current end of the log is committed,
-     * because until then a removal may be undone.
+     * Advances {@link #floor} towards the oldest message in the queue. A new value takes effect only when the current
+     * end of the log is committed, because until then a removal may be undone.
      */
     private void advanceFloor(MessageId commitPoint, MessageId logEnd) {
         MessageId next = nextFloor;

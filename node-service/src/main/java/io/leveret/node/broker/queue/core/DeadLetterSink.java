@@ -23,17 +23,17 @@ public interface DeadLetterSink {
     void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted);
 
     /**
-     * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The
-     * targets may then discard their ids.
+     * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The target
+     * queues may then discard the ids that they keep for deduplication.
      */
     default void onSettled(IdRangeSet deadLetters, MessageId floor) {}
 
     /** Called when a message is dropped because the queue has no dead-letter exchange. */
     default void onDropped(QueueEvent.Reason reason) {}
 
-    /** Called when the dead letter of a refused publish is dropped because too many are in flight. */
+    /** Called when a refused publish is dropped instead of dead-lettered, because too many are already in flight. */
     default void onRefusedPublishDropped() {}
 
-    /** Called when the leadership ends. No further dead letters are sent or settled. */
+    /** Called when this replica stops being the leader. No further dead letters are sent or settled. */
     default void close() {}
 }

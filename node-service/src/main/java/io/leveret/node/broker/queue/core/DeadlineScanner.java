@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Finds ready messages by deadline, anywhere in the queue. Stateless; a scan takes one step per 512 messages. */
+/** Finds ready messages that have expired or are due, anywhere in the queue. Stateless; scans chunk by chunk. */
 final class DeadlineScanner {
     private final LiveMessages live;
 

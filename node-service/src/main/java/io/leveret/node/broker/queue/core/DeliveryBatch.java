@@ -18,7 +18,7 @@ final class DeliveryBatch implements Runnable {
     private final Consumer<DeliveryBatch> onDelivered;
     private final List<Message> messages = new ArrayList<>();
     private final LongList numbers = new LongList();
-    /** The epoch and index of each message, starting with the first for which {@link #setNextId} was called. */
+    /** Message ids as pairs of epoch and index. Covers only the messages added since the first {@link #setNextId}. */
     private @Nullable LongList ids;
 
     private long bytes;
@@ -38,7 +38,7 @@ final class DeliveryBatch implements Runnable {
         bytes += message.memoryBytes();
     }
 
-    /** Sets the id of the next message. After the first call, it is required for every message of the batch. */
+    /** Sets the id of the next message to be added. Once called, it must be called for each later message. */
     void setNextId(long epoch, long index) {
         LongList idList = ids;
         if (idList == null) {

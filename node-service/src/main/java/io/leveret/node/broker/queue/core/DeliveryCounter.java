@@ -11,7 +11,7 @@ import java.util.Set;
  * Counts how often consumers have requeued each message of a quorum queue. The count is delivered in the
  * {@code x-delivery-count} header, as in RabbitMQ. It is not replicated, so a new leader starts from zero.
  *
- * <p>Owned by the queue's executor. Bound: twice the number of messages in the queue, plus a small constant.
+ * <p>Owned by the queue's executor. Holds at most about twice as many entries as the queue has messages.
  */
 final class DeliveryCounter {
     private static final String HEADER = "x-delivery-count";
@@ -34,7 +34,7 @@ final class DeliveryCounter {
         return counts.merge(new MessageId(epoch, index), 1L, Long::sum);
     }
 
-    /** Returns the number of messages that have a count. */
+    /** Returns the number of tracked messages. */
     int size() {
         return counts.size();
     }

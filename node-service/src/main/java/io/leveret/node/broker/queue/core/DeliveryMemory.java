@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  *     lane grants, and connections move their backlogs to disk.
  * </ul>
  *
- * <p>Thread-safe. Callbacks may run on any thread and hold this object's lock, so they must not block. Bound: the
- * quotas, and one message for each lane.
+ * <p>Thread-safe. Callbacks may run on any thread and hold this object's lock, so they must not block. Each lane may
+ * exceed its quota by at most one message.
  */
 public final class DeliveryMemory {
-    /** Maximum size of a message in the small lane. */
+    /** Maximum size of a message that is charged to the quota for small messages. */
     static final int MAX_SMALL_BYTES = MessagePool.SMALL_BYTES;
 
     private static final int MAX_MEDIUM_BYTES = 1 << 20;
     private static final int QUOTA_COUNT = 4;
-    /** A larger quota would not make deliveries faster. */
+    /** Upper limit for each of the four quotas. More memory would not make deliveries faster. */
     private static final long MAX_QUOTA_BYTES = 32L << 20;
 
     private final MessagePool pool;
@@ -76,34 +76,34 @@ public final class DeliveryMemory {
         return reservation;
     }
 
-    /** Reserves memory for a read-ahead, or returns null if the lane has no spare capacity. */
+    /** Reserves memory for a read-ahead, or returns null if the quota for this size class has no spare capacity. */
     synchronized @Nullable Reservation tryReserve(long bytes) {
         Lane lane = laneOf(bytes);
         return !lane.hasWaiters && mayGrant(lane) && bytes <= spareBytes(lane) ? reserve(bytes, () -> {}) : null;
     }
 
-    /** Records a change in the send backlog. These bytes are already in memory, so they are never refused. */
+    /** Accounts for a change in the bytes waiting on client sockets. Never refused, as they are already in memory. */
     public synchronized void addBacklog(long delta) {
         backlogBytes += delta;
         updateUsage(delta);
     }
 
-    /** Whether the send backlog has reached its quota. Takes no lock. */
+    /** Whether the bytes waiting on client sockets have reached their quota. Takes no lock. */
     public boolean isBacklogFull() {
         return isBacklogFull;
     }
 
-    /** Whether a connection that holds {@code ownBytes} of the send backlog is depriving others of memory. */
+    /** Whether a connection with {@code ownBytes} of unsent data is depriving other connections of memory. */
     public synchronized boolean isBacklogContended(long ownBytes) {
         return (isBacklogFull && backlogBytes > ownBytes) || isBacklogBlocking();
     }
 
-    /** Whether deliveries or links are waiting because the send backlog is full. */
+    /** Whether deliveries or inter-node links are blocked because too many bytes are waiting on client sockets. */
     public synchronized boolean isBacklogBlocking() {
         return isBacklogFull && (medium.hasWaiters || large.hasWaiters || !backlogWaiters.isEmpty());
     }
 
-    /** Runs the task as soon as the send backlog is below its quota. */
+    /** Runs the task as soon as the bytes waiting on client sockets are below their quota. */
     public synchronized void whenBacklogHasCapacity(Runnable task) {
         if (isBacklogFull) {
             backlogWaiters.add(task);
@@ -127,7 +127,7 @@ public final class DeliveryMemory {
         return lane.bytes < quota() && (lane == small || !isBacklogFull);
     }
 
-    /** Large read-aheads may fill only half of a lane, which leaves the other half for small batches. */
+    /** Returns the bytes available for read-ahead. Half of each quota is kept for small batches. */
     private long spareBytes(Lane lane) {
         long quota = quota();
         return Math.max(0, Math.max(quota / 2 - lane.bytes, Math.min(MAX_SMALL_BYTES, quota - lane.bytes)));
@@ -163,7 +163,7 @@ public final class DeliveryMemory {
         }
     }
 
-    /** A reservation in one lane, either granted or waiting. */
+    /** A memory reservation for deliveries, which is either granted or still waiting. */
     public final class Reservation {
         private final Lane lane;
         private final long requestedBytes;
@@ -186,17 +186,17 @@ public final class DeliveryMemory {
             return bytes;
         }
 
-        /** Whether other requests are waiting in this lane. Takes no lock. */
+        /** Whether other requests are waiting for the same quota. Takes no lock. */
         boolean isContended() {
             return lane.hasWaiters;
         }
 
-        /** Whether a message of the given size may use this reservation instead of the original message. */
+        /** Whether this reservation can be reused for a different message of the given size. */
         boolean covers(long messageBytes) {
             return laneOf(messageBytes) == lane && messageBytes <= Math.max(MAX_SMALL_BYTES, 2 * requestedBytes);
         }
 
-        /** Grows the reservation up to the given size, as far as the lane has spare capacity. */
+        /** Grows the reservation up to the given size, as far as its quota has spare capacity. */
         void tryGrow(long maxBytes) {
             synchronized (DeliveryMemory.this) {
                 setBytes(Math.max(bytes, Math.min(maxBytes, bytes + spareBytes(lane))));

@@ -3,8 +3,8 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.queue.Subscription;
 
 /**
- * The leader's side of a subscription. Unlike at the origin, all methods are called on the queue's executor, not the
- * subscriber's. Callers on another executor must hand calls over in order with their publishes.
+ * The leader's side of a subscription. All methods are called on the queue's executor, not the subscriber's. Callers on
+ * another executor must submit these calls in order with their publishes.
  */
 public interface LeaderSubscription extends Subscription {
     /**

@@ -36,7 +36,7 @@ final class LiveChunk {
     private byte[] flags;
     private byte @Nullable [] priorities;
     private long @Nullable [] deadlines;
-    /** The size of each message's properties, or 0 if they are short. */
+    /** The size of each message's properties, or 0 if below {@link LiveMessage#LONG_HEADER_BYTES}. */
     private int @Nullable [] headerSizes;
 
     private @Nullable Message @Nullable [] messages;
@@ -174,7 +174,7 @@ final class LiveChunk {
         return baseIndex + offsets[count - 1];
     }
 
-    /** Whether the index is close enough to the base to be stored in this chunk. */
+    /** Whether the message index is close enough to {@link #baseIndex} to be stored as an int offset. */
     boolean canStoreIndex(long index) {
         long offset = index - baseIndex;
         return offset >= Integer.MIN_VALUE && offset <= Integer.MAX_VALUE;
@@ -280,7 +280,7 @@ final class LiveChunk {
         }
     }
 
-    /** Returns the slot of a message index, even if it was removed, or else {@code -1 - insertionPoint}. */
+    /** Returns the slot of a message index, even if the message was removed, or else {@code -1 - insertionPoint}. */
     int find(long index) {
         if (count == 0) {
             return -1;
@@ -323,7 +323,7 @@ final class LiveChunk {
         fill(slot, entry);
     }
 
-    /** Stores the message in a tombstone slot. */
+    /** Stores the message in a slot that is currently marked as removed. */
     void fill(int slot, LiveMessage entry) {
         copyIfShared();
         positions[slot] = entry.position();
@@ -488,7 +488,7 @@ final class LiveChunk {
         }
     }
 
-    /** Copies the arrays to new ones of the given length, which also ends any sharing. */
+    /** Copies the arrays to new ones of the given length, so that they are no longer shared with a snapshot. */
     private void resize(int slots) {
         isShared = false;
         offsets = Arrays.copyOf(offsets, slots);

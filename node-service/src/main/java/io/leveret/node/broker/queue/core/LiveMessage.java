@@ -27,7 +27,7 @@ public record LiveMessage(
         @Nullable Message message) {
 
     static final int LONG_HEADER_BYTES = 1024;
-    /** Estimated memory use of a typical message, excluding its body and long properties. */
+    /** Estimated memory use of a typical message, excluding its body and any unusually large properties. */
     static final int OVERHEAD_BYTES = 256;
     /** Position of a message that is not in the journal yet, and whose body must therefore stay in memory. */
     public static final long NO_POSITION = 0;
@@ -40,16 +40,16 @@ public record LiveMessage(
     public static final int REDELIVERED = 1 << 1;
     /** Set if the publish had a publish id. */
     public static final int HAS_ORIGIN = 1 << 2;
-    /** Set while the message is unacked. Used only by the leader, and cleared when the leadership ends. */
+    /** Set while the message is unacked. Used only by the leader, and cleared when it steps down. */
     static final int UNACKED = 1 << 3;
-    /** Set if the body was read from disk for a delivery, after which it is freed again. */
+    /** Set if the body was loaded from disk for a delivery. Such a body is evicted again after the delivery. */
     static final int READ_BACK = 1 << 4;
     /** Marks the slot of a removed message as a tombstone. */
     static final int REMOVED = 1 << 5;
     /** The flags that are preserved when a message is copied out of {@link LiveMessages}. */
     static final int PRESERVED_FLAGS = PERSISTENT | REDELIVERED | HAS_ORIGIN;
 
-    /** Creates an entry for a message whose properties are in memory or short. */
+    /** Creates an entry that derives {@code headerBytes} from the message, or uses 0 if the message is null. */
     public LiveMessage(
             MessageId id,
             long position,
@@ -76,7 +76,7 @@ public record LiveMessage(
                 id, NO_POSITION, message.body().length, flags, event.priority(), event.expiresAtMillis(), message);
     }
 
-    /** Returns the message size that counts against limits on reading, sending and retention. */
+    /** Returns the size of the body plus any large properties, as counted against read, send and retention limits. */
     public int bytes() {
         return headerBytes + bodyBytes;
     }

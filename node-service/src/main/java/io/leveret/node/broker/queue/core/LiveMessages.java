@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of a queue in id order. They are stored in {@link LiveChunk}s, without an object for each message.
  * Appending at the end and removing near the front cost O(1) amortised, and finding an id costs O(log n). Inserting an
- * older id, as undo, backfill and merge do, costs O(size of a chunk).
+ * older id, as rollback and replica synchronisation do, costs O(size of a chunk).
  *
  * <p>The content of a message need not be in memory. If the message has a {@link LiveMessage#position} on disk, its
  * content can be freed by {@link #detach} and put back by {@link #attach}.
@@ -206,14 +206,15 @@ public final class LiveMessages {
         return true;
     }
 
-    /** Takes a copy-on-write snapshot, at the cost of one step per 512 messages. */
+    /** Takes a copy-on-write snapshot, in time proportional to the number of chunks. */
     public LiveSnapshot snapshot() {
         return new LiveSnapshot(chunks);
     }
 
     /**
-     * Updates the positions of records that the journal has copied, scanning only chunks that may contain them. The old
-     * positions must ascend. {@code onOrphaned} receives the new positions of messages that have left the queue.
+     * Updates the positions of records that journal compaction has moved, scanning only chunks that may contain them.
+     * The old positions must ascend. {@code onOrphaned} receives the new positions of messages that have left the
+     * queue.
      */
     public void relocate(long[] oldPositions, long[] newPositions, LongConsumer onOrphaned) {
         if (oldPositions.length == 0) {
@@ -351,7 +352,7 @@ public final class LiveMessages {
         return readyBytes;
     }
 
-    // Used by the leader: cursors, and tracking of unacked messages.
+    // The following methods are used only by the leader, to iterate with cursors and to track unacked messages.
 
     /** Advances the cursor to the first message at or after its position. Returns false if there is none. */
     boolean find(MessageCursor cursor) {
@@ -404,7 +405,7 @@ public final class LiveMessages {
         return location == ChunkList.NOT_FOUND ? 0 : chunks.chunk(location).priority(ChunkList.slot(location));
     }
 
-    /** Makes a message ready again. Returns its priority, or {@link #NOT_UNACKED} if it is absent or ready. */
+    /** Requeues an unacked message. Returns its priority, or {@link #NOT_UNACKED} if it is absent or already ready. */
     int markReady(long epoch, long index, boolean isRedelivered) {
         long location = chunks.locate(epoch, index);
         if (location == ChunkList.NOT_FOUND) {
@@ -458,7 +459,7 @@ public final class LiveMessages {
         return readBackBytes;
     }
 
-    /** Makes all messages ready again. Called when a leadership starts or ends. */
+    /** Requeues all unacked messages. Called when this replica becomes the leader or steps down. */
     void markAllReady() {
         readBackCount = 0;
         readBackBytes = 0;

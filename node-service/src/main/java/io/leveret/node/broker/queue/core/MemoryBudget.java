@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the budget, all replicas share that half, until a quarter of the budget is free again. Thread-safe.
  */
 public final class MemoryBudget {
-    /** Smaller queues are limited only when the budget is exceeded, because they could free little. */
+    /** Queues below this size are limited only when the budget is exceeded, because they could free little memory. */
     static final long MIN_QUEUE_BYTES = 256 * 1024;
 
     private final long maxBytes;
@@ -54,7 +54,7 @@ public final class MemoryBudget {
         if (largeReplicaDelta != 0) {
             largeReplicas.addAndGet(largeReplicaDelta);
         }
-        // If two threads race, the next change corrects the flag.
+        // No lock is needed: if two threads race, the next update corrects the flag.
         if (isExceeded ? total <= maxBytes - maxBytes / 4 : total > maxBytes) {
             isExceeded = total > maxBytes;
         }

@@ -27,7 +27,7 @@ final class MessageCursor {
         expectedModCount = -1;
     }
 
-    /** Moves back to the id if the cursor is after it. */
+    /** Moves the cursor back to the given id, unless it is already at or before that id. */
     void rewindTo(long newEpoch, long newIndex) {
         if (newEpoch < epoch || (newEpoch == epoch && newIndex < index)) {
             moveTo(newEpoch, newIndex);

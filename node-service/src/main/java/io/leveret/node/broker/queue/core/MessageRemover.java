@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * dead-letter exchange. Except in delay queues, only the head message expires, so one timer is enough. Runs only on the
  * leader; mirrors receive the Settled event.
  *
- * <p>A message published since the previous turn does not expire before delivery has been attempted, so a message with
- * a TTL of 0 can still be delivered.
+ * <p>A newly published message does not expire before the leader has tried to deliver it, so a message with a TTL of 0
+ * can still be delivered.
  */
 final class MessageRemover {
-    /** Maximum number of messages that one turn may expire or drop, so that other queues are not starved. */
+    /** Maximum messages expired or dropped per turn of the delivery loop, so that other queues are not starved. */
     private static final int MAX_REMOVALS_PER_TURN = 1024;
 
     private final SerialExecutor executor;
@@ -30,7 +30,7 @@ final class MessageRemover {
     private final SettleBatch settleBatch;
     private final DeadLetterForwarder deadLetters;
     private final Runnable scheduleTurn;
-    /** The newest message at the end of the previous turn. */
+    /** The id of the newest message when the previous turn of the delivery loop ended. */
     private final MessageCursor previousTurnEnd = new MessageCursor();
 
     private QueueSettings settings;
@@ -83,7 +83,7 @@ final class MessageRemover {
         return deadline < millis ? LiveMessage.NEVER : deadline; // the sum overflows for a very large TTL
     }
 
-    /** Parses a TTL, treating an invalid one as unlimited. Channels reject those, but other sources may not. */
+    /** Parses a TTL; an invalid one means unlimited. Channels validate TTLs, but other publishers may not. */
     private static long parseTtl(String text) {
         try {
             long millis = Long.parseLong(text);
@@ -102,7 +102,7 @@ final class MessageRemover {
                 Math.min(settings.maxPriority(), MessageProperties.of(message).priority()));
     }
 
-    /** Checks only the property flags, because most messages lack these properties and parsing costs more. */
+    /** Tests a property's presence flag, which avoids parsing the header of the many messages that lack it. */
     private static boolean hasProperty(Message message, Property property) {
         byte[] header = message.header();
         int flags = header.length < 2 ? 0 : ((header[0] & 0xff) << 8) | (header[1] & 0xff);
@@ -120,8 +120,8 @@ final class MessageRemover {
     }
 
     /**
-     * Removes expired messages from the head or, in a delay queue, from anywhere. Before delivery, spares those
-     * published since the previous turn. Returns whether the limit per turn was reached, so that more may remain.
+     * Removes expired messages from the head or, in a delay queue, from anywhere. If {@code isBeforeDelivery}, keeps
+     * new messages that have had no delivery attempt. Returns true if it stopped at {@link #MAX_REMOVALS_PER_TURN}.
      */
     boolean expire(boolean isBeforeDelivery) {
         if (settings.isDelayQueue()) {
@@ -153,19 +153,19 @@ final class MessageRemover {
                 && !previousTurnEnd.isBefore(readySet.first());
     }
 
-    /** Whether the head message will expire or be dropped unless this turn delivers it. */
+    /** Whether the head message will expire or be dropped unless it is delivered right now. */
     boolean isHeadAboutToBeRemoved() {
         return readySet.deadline() <= clock.currentTimeMillis()
                 || (mayDropHead() && !settings.allows(readySet.count(), readySet.bytes()));
     }
 
-    /** With at-least-once dead-lettering, messages are dropped no faster than the targets accept them. */
+    /** Whether overflow may drop the head message. Not while the at-least-once dead-letter backlog is full. */
     boolean mayDropHead() {
         return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
                 && !(settings.isAtLeastOnce() && deadLetters.isFull());
     }
 
-    /** Drops head messages while the queue is too long. Returns whether the limit per turn was reached. */
+    /** Drops head messages while the queue is too long. Returns true if it stopped at the removal limit. */
     boolean dropHead() {
         int remaining = MAX_REMOVALS_PER_TURN;
         while (remaining > 0
@@ -198,7 +198,7 @@ final class MessageRemover {
 
     private long nextDeadline() {
         if (settings.isDelayQueue()) {
-            // While the backlog is full, the next committed dead letter triggers a turn instead.
+            // No timer is needed while the dead-letter backlog is full: the next commit triggers a check.
             return deadLetters.isFull()
                     ? LiveMessage.NEVER
                     : readySet.deadlineScanner().earliestDeadline();

@@ -4,7 +4,7 @@ import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 
-/** Counters for one leadership of a queue. Owned by the queue's executor. */
+/** Message counters of a queue, since this node became its leader. Owned by the queue's executor. */
 final class QueueCounters {
     long published;
     long delivered;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A change to a queue. The leader appends events to the {@link QueueLog}. The same encoding ({@link QueueEventCodec})
  * is written to the journal, sent to every mirror, and replayed after a crash.
  *
- * <p>An event owns its set of ids, which must not be modified after the event is created.
+ * <p>A set of message ids must not be modified after it has been passed to an event.
  */
 public sealed interface QueueEvent {
 
@@ -18,10 +18,11 @@ public sealed interface QueueEvent {
      *
      * @param origin identifies the publish, or null if it needs no deduplication
      * @param floor the lowest unconfirmed sequence number of the publishing channel when the publish was sent
-     * @param isResent whether the publish was sent before, perhaps to an earlier leader; it is then marked as
+     * @param isResent whether the publish was sent before, perhaps to an earlier leader; the message is then marked as
      *     redelivered
      * @param priority 0..255
-     * @param expiresAtMillis wall-clock deadline set by the leader that accepted it, or {@link LiveMessage#NEVER}
+     * @param expiresAtMillis wall-clock deadline set by the leader that accepted the message, or
+     *     {@link LiveMessage#NEVER}
      */
     record Published(
             Message message,
@@ -38,7 +39,7 @@ public sealed interface QueueEvent {
         }
     }
 
-    /** Permanently removes messages. A replica that lacks some of them only marks those ids as known. */
+    /** Permanently removes messages. A replica that never had one of them only records its id as seen. */
     record Settled(IdRangeSet ids, Reason reason) implements QueueEvent {}
 
     /** Removes the messages that were ready at the time of a purge. Unacked messages remain. */
@@ -54,11 +55,11 @@ public sealed interface QueueEvent {
         OVERFLOW,
         /** Delivered more often than the delivery limit allows. */
         DELIVERY_LIMIT,
-        /** Committed by the dead-letter targets. */
+        /** The message was dead-lettered, and the target queues have committed it. */
         DEAD_LETTERED,
-        /** Another copy of the same publish is or was in the queue. */
+        /** Removed as a duplicate: the same publish is or was in the queue under another message id. */
         DUPLICATE,
-        /** Already settled on another replica. */
+        /** The message was already acked or otherwise removed on another replica. */
         SETTLED_ELSEWHERE
     }
 }

@@ -13,7 +13,7 @@ import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.broker.queue.core.QueueEvent.Settled;
 
 /**
- * Encodes the events of a queue, for both the journal and the link. Each event starts with a small prefix. In a
+ * Encodes the events of a queue, for the journal and for replication. Each event starts with a small prefix. In a
  * Published event, the message's header and body follow it, so that those arrays can be written without copying. The
  * length of an event is stored separately.
  *

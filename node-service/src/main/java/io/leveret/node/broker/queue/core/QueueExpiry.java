@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Recording a use only reads the clock. A single timer computes the remaining time when it fires.
  */
 final class QueueExpiry {
-    /** Interval at which an expiry is reported again, in case it was not confirmed. */
+    /** Interval at which the listener is notified again while an expired queue has not been deleted. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MAX_EXPIRES_NANOS = Long.MAX_VALUE / 4;
@@ -36,7 +36,7 @@ final class QueueExpiry {
         this.onExpired = onExpired;
     }
 
-    /** Restarts the countdown, even after {@link #stop}. */
+    /** Starts or restarts the queue's x-expires countdown, even after {@link #stop}. */
     void start() {
         isStopped = false;
         recordUse();
@@ -51,7 +51,7 @@ final class QueueExpiry {
         }
     }
 
-    /** Records that the queue is in use, or was until now. */
+    /** Restarts the expiry countdown, because the queue is in use or has just lost its last consumer. */
     void recordUse() {
         if (expiresMillis != QueueSettings.UNLIMITED && !isStopped) {
             lastUsedNanos = clock.nanoTime();
@@ -83,7 +83,7 @@ final class QueueExpiry {
         }
     }
 
-    /** Returns whether the queue is still expired, given the idle time that other nodes have seen. */
+    /** Returns whether the queue is still expired, taking into account its idle time on the other nodes. */
     boolean confirm(long idleNanos) {
         if (expiresMillis == QueueSettings.UNLIMITED || isStopped || !isUnused.getAsBoolean()) {
             return false;

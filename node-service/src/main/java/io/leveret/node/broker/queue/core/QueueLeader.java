@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods are called on the queue's executor.
  */
 public final class QueueLeader {
-    /** Maximum deliveries per turn: about a millisecond of work, after which other queues and sockets are served. */
+    /** Maximum deliveries before yielding the event loop to other queues and sockets. About 1 ms of work. */
     static final int MAX_DELIVERIES_PER_TURN = 512;
 
     private static final String LEADER_CHANGED = "the queue's leader has changed";
@@ -71,11 +71,11 @@ public final class QueueLeader {
     private boolean isClosed;
     private MessageId lastPublished;
     private long lastUsedMillis;
-    /** The pending publish, which is refused unless the current turn makes room for it. */
+    /** A message being published to a full queue. It is refused unless immediate deliveries make room for it. */
     private @Nullable Message incoming;
 
     /**
-     * The collaborators and initial state of a leader. All ids up to {@code lastInheritedId} predate this leadership.
+     * The dependencies and initial state of a leader. Messages up to {@code lastInheritedId} come from earlier leaders.
      * Of those, {@code deliveredIds} must be marked as redelivered; null means all of them.
      */
     public record Dependencies(
@@ -117,7 +117,7 @@ public final class QueueLeader {
         lastUsedMillis = clock.currentTimeMillis();
     }
 
-    /** Starts the leadership. Inherited messages may expire or exceed a limit even without publishers or consumers. */
+    /** Starts the leader. Messages already in the queue may need to expire or be dropped, even without clients. */
     public void start() {
         executor.assertInExecutor();
         expiry.start();
@@ -150,14 +150,14 @@ public final class QueueLeader {
     }
 
     /**
-     * Returns true if publishes should wait, because refused ones are dead-lettered faster than the targets commit. The
-     * wait lasts a few seconds at most, even if a target is unavailable, and then the latest {@code onEnd} runs.
+     * Returns true if publishers should wait, because refused publishes are dead-lettered faster than the target queues
+     * accept them. The most recently passed {@code onEnd} runs when the wait ends, within a few seconds.
      */
     public boolean throttlePublishes(Runnable onEnd) {
         return deadLetters.throttlePublishes(onEnd);
     }
 
-    /** Appends a saved message, even if the queue is full, and marks it as redelivered. */
+    /** Appends a message that an operator restores, even if the queue is full, and marks it as redelivered. */
     public void restore(SavedMessage saved, PublishId publishId) {
         executor.assertInExecutor();
         Long deadline = saved.expiresAtMillis();
@@ -183,7 +183,7 @@ public final class QueueLeader {
         if (fits(message)) {
             return true;
         }
-        // Deliveries at the end of the batch may make room, so run them now.
+        // Pending deliveries may make room, so run them now instead of at the end of the event loop batch.
         incoming = message;
         runTurn();
         incoming = null;
@@ -194,21 +194,21 @@ public final class QueueLeader {
         return settings.allows(readySet.count() + 1, readySet.bytes() + message.body().length);
     }
 
-    /** Called when a merge-back has added an older message to the state, so that it can be delivered. */
+    /** Called when an older message was recovered from another replica, to make it available for delivery. */
     public void onMerged(MessageId id) {
         executor.assertInExecutor();
         readySet.onMerged(id);
         scheduleTurn();
     }
 
-    /** Called when replication has added a message from the active cluster to the state. */
+    /** Called when cross-cluster replication has copied a message from the active cluster into this queue. */
     public void onCopied(MessageId id) {
-        // Only messages up to this id can expire before delivery is attempted.
+        // Treat the copy as published, because messages after lastPublished do not expire until a delivery attempt.
         lastPublished = id.compareTo(lastPublished) > 0 ? id : lastPublished;
         onMerged(id);
     }
 
-    /** Whether any dead letters are in flight that would be dropped if their targets refused them. */
+    /** Whether any at-most-once dead letters are in flight, which are lost if their target queues refuse them. */
     public boolean hasDeadLettersAtRisk() {
         return !settings.isAtLeastOnce() && deadLetters.hasInFlight();
     }
@@ -224,8 +224,8 @@ public final class QueueLeader {
     }
 
     /**
-     * Fetches one message for a passive subscription. The stage completes on the subscriber's executor, after the
-     * delivery, with the number of ready messages remaining, or -1 if the queue was empty.
+     * Fetches one message for basic.get. The stage completes on the subscriber's executor, after the delivery, with the
+     * number of ready messages remaining, or -1 if the queue was empty.
      */
     public CompletionStage<Long> get(LeaderSubscription subscription) {
         executor.assertInExecutor();
@@ -265,7 +265,7 @@ public final class QueueLeader {
         }
     }
 
-    /** Returns the oldest get that can be served. A get that would add a message to a full link is skipped. */
+    /** Returns the oldest basic.get that can be served. Skips those whose subscriber is not writable. */
     private @Nullable PendingGet nextGet() {
         for (PendingGet get : pendingGets) {
             SubscriptionState subscription = get.subscription();
@@ -278,11 +278,11 @@ public final class QueueLeader {
         return null;
     }
 
-    // Turns: expiry, length limits and deliveries.
+    // The delivery loop. Each turn expires messages, delivers, and enforces the length limits.
 
     private void scheduleTurn() {
         if (isInTurn) {
-            // A subscriber may settle during a delivery. Request another turn, so that this one can finish.
+            // A subscriber can ack from within a delivery. Do not reenter the delivery loop; run it again later.
             isTurnRequested = true;
         } else if (!isTurnScheduled && !isClosed) {
             isTurnScheduled = true;
@@ -307,7 +307,7 @@ public final class QueueLeader {
             hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
             hasMoreWork |= remover.dropHead();
             remover.endTurn(lastPublished.epoch(), lastPublished.index());
-            // Subscribers may have requested another turn during this one, so never clear the flag here.
+            // Never reset the flag here: a subscriber may have set it during the deliveries above.
             if (hasMoreWork) {
                 isTurnRequested = true;
             }
@@ -326,7 +326,7 @@ public final class QueueLeader {
         }
     }
 
-    /** Delivers ready messages to the consumers, round-robin. Returns whether the limit per turn was reached. */
+    /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
     private boolean deliver() {
         if (!pendingGets.isEmpty()) {
             serveGets();
@@ -369,7 +369,7 @@ public final class QueueLeader {
                 : readAhead.acquire(readySet.first());
     }
 
-    /** Whether waiting for memory would drop the first message, or refuse a publish. */
+    /** Whether the head message cannot wait for memory, because it would be dropped or a publish refused. */
     private boolean mustDeliverHeadNow() {
         return remover.isHeadAboutToBeRemoved() || (incoming != null && !fits(incoming));
     }
@@ -481,7 +481,7 @@ public final class QueueLeader {
 
     /**
      * Acks the messages of a transaction by id, regardless of which leader delivered them. Ids that are already settled
-     * are ignored. On return, the log also contains all earlier settlements by subscriptions.
+     * are ignored. Pending acks and rejections from consumers are logged first.
      */
     public void settle(IdRangeSet ids) {
         executor.assertInExecutor();
@@ -510,21 +510,21 @@ public final class QueueLeader {
         return count;
     }
 
-    /** Returns the counts for a declaration. The call counts as use of the queue, and postpones its expiry. */
+    /** Returns the message and consumer counts for queue.declare. This counts as use, and postpones expiry. */
     public QueueCounts counts() {
         executor.assertInExecutor();
         expiry.recordUse();
         return flushAndCount();
     }
 
-    /** Confirms a reported expiry against the idle time seen by all nodes, or postpones it and returns false. */
+    /** Returns whether the queue is expired, given its idle time across all nodes. If not, postpones expiry. */
     public boolean confirmExpiry(long idleNanos) {
         executor.assertInExecutor();
         return expiry.confirm(idleNanos);
     }
 
     private QueueCounts flushAndCount() {
-        // Flush so that the counts exclude this batch's no-ack deliveries.
+        // Log the pending acks first, so that no-ack deliveries are not counted as unacked.
         settleBatch.flush();
         return new QueueCounts(readySet.count(), live.count() - readySet.count(), consumers.count());
     }
@@ -564,7 +564,7 @@ public final class QueueLeader {
         scheduleTurn();
     }
 
-    /** Ends the leadership and invalidates all unacked deliveries. The origins resubscribe at the next leader. */
+    /** Stops leading, and invalidates all unacked deliveries. Consumers' nodes resubscribe at the next leader. */
     public void close() {
         executor.assertInExecutor();
         isClosed = true;

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the bodies for upcoming deliveries. Reserves {@link DeliveryMemory} before reading them from disk, and before
- * delivering an in-memory message that exceeds the small lane's limit. The memory is released when the subscriber has
- * received the message.
+ * delivering a large in-memory message. The memory is released when the subscriber has received the message.
  *
  * <p>Only one read is in flight at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES}
  * bytes, or of one larger message. The next read starts when half of the previous one is delivered. Undelivered bodies
@@ -41,26 +40,26 @@ final class ReadAhead {
     private final MessageCursor readCursor = new MessageCursor();
     /** The ids of the messages read from disk. Some may have been delivered since. */
     private final List<MessageId> loadedIds = new ArrayList<>();
-    /** The reservations for the loaded bodies and for {@link #inFlightBytes}, oldest first. */
+    /** Memory reservations for bodies read from disk or on their way to subscribers, oldest first. */
     private final ArrayDeque<Reservation> reservations = new ArrayDeque<>(0);
 
     private long reservedBytes;
-    /** Reserved bytes in flight to subscribers on other executors. */
+    /** Total size of the reserved messages that are on their way to subscribers on other executors. */
     private long inFlightBytes;
-    /** The reservation for the next delivery, while it is waiting or has just been granted. */
+    /** The memory reservation for the next delivery, from when it is requested until it is used. */
     private @Nullable Reservation pendingReservation;
 
     private boolean isGranted;
     private boolean isReading;
     private boolean isClosed;
-    /** Size of the next read. Doubles with each read, and on eviction shrinks to the number of messages delivered. */
+    /** Messages to fetch in the next disk read. Doubles with each read; shrinks when bodies are evicted unused. */
     private int messagesPerRead = MAX_READ_MESSAGES;
 
     private int deliveredSinceRead;
     private int idleChecks;
     private boolean isIdleCheckScheduled;
 
-    /** {@code wakeup} schedules a turn, and runs when messages were read or memory was granted. */
+    /** {@code wakeup} resumes deliveries. It runs when a disk read completes or memory becomes available. */
     ReadAhead(SerialExecutor executor, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
         this.executor = executor;
         this.live = live;
@@ -69,14 +68,14 @@ final class ReadAhead {
         this.wakeup = wakeup;
     }
 
-    /** Whether the delivery of a resident message needs a reservation. */
+    /** Whether an in-memory message is so large that memory must be reserved before it is delivered. */
     static boolean needsReservation(Message message) {
         return message.body().length + message.header().length > DeliveryMemory.MAX_SMALL_BYTES;
     }
 
     /**
-     * Returns the next message to deliver, which is on disk or {@link #needsReservation}. Returns null while it is
-     * waiting for memory or a disk read; a turn is scheduled when the wait ends.
+     * Returns the head message, which is on disk or needs a memory reservation. Returns null while waiting for memory
+     * or a disk read; deliveries are resumed when the wait ends.
      */
     @Nullable
     Message acquire(MessageCursor head) {
@@ -132,7 +131,7 @@ final class ReadAhead {
         }
     }
 
-    /** Starts the next read early if there is spare memory. Called after deliveries, with the next message. */
+    /** Starts reading ahead from {@code head} if there is spare memory. Called after deliveries. */
     void prefetch(MessageCursor head) {
         if (isReading
                 || pendingReservation != null
@@ -163,7 +162,7 @@ final class ReadAhead {
         return false;
     }
 
-    /** Reads the message at the read cursor, and as many more as the reservation can grow to cover. */
+    /** Reads messages from disk, starting at the read cursor, as many as fit into the memory reservation. */
     private void read(Reservation reservation) {
         reservation.tryGrow(MAX_READ_BYTES);
         List<BodyReader.Request> requests = new ArrayList<>();
@@ -236,7 +235,7 @@ final class ReadAhead {
         idleChecks = 0;
     }
 
-    /** Records reserved bytes sent to a subscriber on another executor or, if negative, received by it. */
+    /** Adjusts the bytes in flight to subscribers: positive when messages are sent, negative when received. */
     void addInFlight(long bytes) {
         inFlightBytes += bytes;
         if (bytes < 0) {
@@ -244,7 +243,7 @@ final class ReadAhead {
         }
     }
 
-    /** Releases the memory that the turn freed or left unused. {@code isIdle} means no further turn is requested. */
+    /** Releases unused memory after a round of deliveries. {@code isIdle} means that no further round is due. */
     void endTurn(boolean isIdle) {
         if (isGranted) {
             cancelRequest();

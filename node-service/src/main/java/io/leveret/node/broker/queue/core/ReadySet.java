@@ -20,7 +20,7 @@ final class ReadySet {
     /** The cursor of the highest priority that has ready messages. */
     private MessageCursor first;
 
-    /** {@code deliveredIds} are the inherited messages that were delivered before; null if any may have been. */
+    /** {@code deliveredIds} are the messages that earlier leaders delivered, or null if that is unknown. */
     ReadySet(LiveMessages live, MessageId lastInheritedId, @Nullable IdRangeSet deliveredIds) {
         this.live = live;
         this.lastInheritedId = deliveredIds == null ? lastInheritedId : MessageId.ZERO;
@@ -45,7 +45,7 @@ final class ReadySet {
         return cursor;
     }
 
-    /** Whether there is a ready message. The accessors below describe the first one. */
+    /** Whether there is a ready message. If so, {@link #first} and the related accessors refer to the first one. */
     boolean hasFirst() {
         int topPriority = live.topPriority();
         if (first.priority != topPriority) {
@@ -115,7 +115,7 @@ final class ReadySet {
         }
     }
 
-    /** Rewinds the cursor if necessary after an older message has been merged in. */
+    /** Called when an older message was recovered from another replica. Rewinds the cursor to it if necessary. */
     void onMerged(MessageId id) {
         cursor(live.priority(id)).rewindTo(id.epoch(), id.index());
     }

@@ -12,22 +12,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the most recently published messages while a user is watching the queue. A queue with fast consumers is
- * nearly always empty, so its content alone would show nothing. Owned by the queue's executor. Bound:
- * {@link #MAX_MESSAGES} messages, with {@link #MAX_BODY_BYTES} of each body.
+ * nearly always empty, so its content alone would show nothing. Owned by the queue's executor. Holds at most
+ * {@link #MAX_MESSAGES} messages, with bodies truncated to {@link #MAX_BODY_BYTES}.
  */
 public final class RecentMessages implements QueueLog {
     public static final int MAX_MESSAGES = 50;
 
     private static final int MAX_BODY_BYTES = 4096;
 
-    /** Duration of a watch. Must exceed the longest refresh interval of the management UI. */
+    /** How long recording continues after a request. Must exceed the management UI's longest refresh interval. */
     private static final long WATCH_DURATION_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private final QueueLog log;
     private final SerialExecutor executor;
     private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>(0);
 
-    /** Timer that ends the watch, or null if the queue is not being watched. */
+    /** Timer that stops the recording, or null if messages are not being recorded. */
     private @Nullable Cancellable watchTimer;
 
     /** Wraps a leader's log to observe the events appended to it. */
@@ -68,7 +68,7 @@ public final class RecentMessages implements QueueLog {
         return id;
     }
 
-    /** Starts or extends the watch, and returns the messages recorded so far. */
+    /** Starts or extends the recording of published messages, and returns those recorded so far. */
     public List<Arrival> watch() {
         if (watchTimer != null) {
             watchTimer.cancel();

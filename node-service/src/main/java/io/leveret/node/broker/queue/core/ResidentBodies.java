@@ -12,14 +12,14 @@ import java.util.function.LongPredicate;
  * <p>Owned by the queue's executor. Each call does a bounded amount of work.
  */
 public final class ResidentBodies {
-    /** Maximum number of messages that one call scans, which takes some tens of microseconds. */
+    /** Maximum number of messages scanned per call, which takes some tens of microseconds. */
     private static final int MAX_SCANNED_MESSAGES = 4096;
-    /** Number of calls to skip after a sweep reaches the end of the queue, unless memory use grows significantly. */
+    /** Number of {@link #trim} calls to skip after a full scan of the queue, unless memory use grows sharply. */
     private static final int CALLS_BETWEEN_SWEEPS = 64;
-    /** A lazy queue keeps a few batches in memory, so that a fast consumer needs no disk. */
+    /** Memory limit for a lazy queue: just enough that a consumer that keeps up causes no disk reads. */
     private static final long MAX_LAZY_BYTES = 128 * 1024;
 
-    /** Limit for a mirror. Without a backlog, messages are settled before it is reached, which avoids evictions. */
+    /** Memory limit for a mirror. If consumers keep up, messages are acked before any need to be evicted. */
     private static final long MAX_MIRROR_BYTES = 2 << 20;
 
     private final LiveMessages live;
@@ -44,7 +44,7 @@ public final class ResidentBodies {
         budget.addReplicas(1);
     }
 
-    /** Bodies that were read for deliveries count against {@link DeliveryMemory} instead. */
+    /** Returns the bytes in memory, excluding bodies read for delivery, which {@link DeliveryMemory} counts. */
     private long bytes() {
         return live.residentBytes() - live.readBackBytes();
     }
@@ -54,17 +54,17 @@ public final class ResidentBodies {
         this.isLazy = isLazy;
     }
 
-    /** Whether the replica exceeds its share, so that messages not yet in the journal should be written to it. */
+    /** Whether the replica exceeds its memory limit, so bodies should be written to disk to allow eviction. */
     public boolean isOverLimit() {
         return bytes() > maxBytes();
     }
 
-    /** Marks a mirror of a durable queue. It delivers nothing, so caching bodies would only burden the GC. */
+    /** Sets whether this is a mirror of a durable queue, which delivers nothing and so caches few bodies. */
     public void setDurableMirror(boolean isDurableMirror) {
         this.isDurableMirror = isDurableMirror;
     }
 
-    /** Whether the replica holds more bytes than the smallest share, which is that of a lazy queue. */
+    /** Whether the replica holds more in memory than a lazy queue may, which is the lowest possible limit. */
     public boolean isLarge() {
         return bytes() > MAX_LAZY_BYTES;
     }
@@ -74,12 +74,12 @@ public final class ResidentBodies {
         return isLazy ? Math.min(allowedBytes, MAX_LAZY_BYTES) : allowedBytes;
     }
 
-    /** Reports usage to the budget, and evicts excess bodies. Called after event batches and disk writes. */
+    /** Reports memory use to the node's budget, and evicts excess bodies. Called after events and disk writes. */
     public void trim() {
         reportUsage();
         boolean isAllJournalled = isDurableMirror && live.persistentCount() == live.count();
         long maxBytes = Math.min(maxBytes(), isAllJournalled ? MAX_MIRROR_BYTES : Long.MAX_VALUE);
-        // Idle replicas are trimmed rarely, so when over budget, skip no calls and wrap around at the end.
+        // trim() is rarely called for an idle replica, so if the node is over budget, scan now and wrap around.
         boolean mayRestart = budget.isExceeded();
         callsToSkip = mayRestart ? 0 : callsToSkip;
         int stepsLeft = MAX_SCANNED_MESSAGES;
@@ -165,12 +165,12 @@ public final class ResidentBodies {
             }
             live.skip(unjournalledCursor);
         }
-        // The last sweep could not evict these messages, so count them as added since then.
+        // Once written, these messages can be evicted. Count them as growth, to trigger the next scan sooner.
         bytesAfterSweep -= bytes;
         return found;
     }
 
-    /** Releases the replica's share of the budget. Idempotent. */
+    /** Removes this replica from the node's memory budget. Idempotent. */
     public void close() {
         budget.addReplicas(isClosed ? 0 : -1);
         isClosed = true;

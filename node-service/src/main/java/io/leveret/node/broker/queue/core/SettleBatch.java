@@ -4,7 +4,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import java.util.Arrays;
 
-/** Collects the ids settled in a batch, and appends one event per reason. Flushes early at {@link #MAX_RANGES}. */
+/** Batches the ids of settled messages into one log event per reason. Flushes early at {@link #MAX_RANGES} ranges. */
 final class SettleBatch {
     private static final int MAX_RANGES = 4096;
     private static final QueueEvent.Reason[] REASONS = QueueEvent.Reason.values();
@@ -39,7 +39,7 @@ final class SettleBatch {
         lastEventId = log.append(new QueueEvent.Settled(idsByReason[reason.ordinal()].build(), reason));
     }
 
-    /** Returns the id of the last event that this object appended. All earlier settlements are in the log. */
+    /** Returns the id of the last Settled event appended by this batcher. */
     MessageId lastEventId() {
         return lastEventId;
     }

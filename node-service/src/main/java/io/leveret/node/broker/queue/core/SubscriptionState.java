@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  *   └──────────────────────────── close ─────────────────────────────┘
  * </pre>
  *
- * Bounds: unsettled ≤ prefetch (if not 0); in flight to another executor ≤ {@link #MAX_IN_FLIGHT} messages and about
- * {@link #MAX_IN_FLIGHT_BYTES} bytes, so that a slow loop or link is not flooded. A subscriber on the queue's own
- * executor is limited by its isWritable instead. Owned by the queue's executor.
+ * The prefetch, if set, limits the unsettled deliveries. At most {@link #MAX_IN_FLIGHT} messages and about
+ * {@link #MAX_IN_FLIGHT_BYTES} bytes are in flight to another executor, so that a slow receiver is not flooded. A
+ * subscriber on the queue's own executor is limited by its isWritable instead. Owned by the queue's executor.
  */
 final class SubscriptionState implements LeaderSubscription {
     /**
-     * Maximum number of messages in flight. Equals a connection's limit on unconfirmed publishes (PublishWindow),
-     * because that many may arrive while a batch's receipt returns through a busy event loop. With a smaller window, a
+     * Maximum number of deliveries in flight to another executor. Equals a connection's limit on unconfirmed publishes,
+     * because that many may arrive before a busy event loop acknowledges a batch of deliveries. With a lower limit, a
      * fast publisher would starve the consumers.
      */
     static final int MAX_IN_FLIGHT = 8192;
@@ -39,9 +39,9 @@ final class SubscriptionState implements LeaderSubscription {
     private final int priority;
     private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
 
-    /** Set by the scheduler. */
+    /** Whether the consumer is in the delivery scheduler's round-robin rotation. Set by the scheduler. */
     boolean isInRotation;
-    /** Set by the leader. False while another consumer is the single active one. */
+    /** False while another consumer is the queue's single active consumer. Set by the leader. */
     boolean isActive = true;
 
     private boolean isOpen = true;
@@ -56,10 +56,10 @@ final class SubscriptionState implements LeaderSubscription {
 
     /** The queue to which the subscription belongs. All calls run on the queue's executor. */
     interface Owner {
-        /** Called when the subscription starts a batch. The queue sends the batch at the end of its turn. */
+        /** Called when a batch of deliveries is started. The queue must flush it when it stops delivering. */
         void onBatchStarted(SubscriptionState subscription);
 
-        /** Called when the subscriber has received a batch, with the bytes that were reserved for it. */
+        /** Called when the subscriber has received a batch of deliveries, so their memory can be released. */
         void onHandedOver(long reservedBytes);
 
         /** Called when the subscription may be able to take more deliveries. */
@@ -150,7 +150,7 @@ final class SubscriptionState implements LeaderSubscription {
         inFlightBytes += message.memoryBytes();
     }
 
-    /** Adds the reservation of the last delivery to its batch. Returns false if the message was delivered directly. */
+    /** Adds the last delivery's reserved memory to the pending batch. Returns false if there is no such batch. */
     boolean addReserved(long bytes) {
         if (batch == null) {
             return false;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 public final class UnsettledDeliveries {
     private static final int INITIAL_CAPACITY = 8;
     private static final int MAX_RETAINED_CAPACITY = 1024;
-    /** Message indexes start at 1, so 0 marks a settled entry. */
+    /** Marks a settled entry in {@link #indexes}. Real message indexes start at 1. */
     private static final long SETTLED = 0;
 
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -136,7 +136,7 @@ public final class UnsettledDeliveries {
         return idCount;
     }
 
-    /** Removes the entries from..to. */
+    /** Removes the deliveries whose numbers are between {@code from} and {@code to}, inclusive. */
     public void settle(long from, long to) {
         for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
             if (indexes[slot] != SETTLED) {

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether publishes wait for a mirror to join, instead of being nacked, while too few replicas are in sync.
- * They wait, up to the mirror deadline, for live mirrors that were already out of sync when the shortage started. Those
- * may merely be in the backoff after an eviction, possibly by an earlier leader. Deterministic. Owned by one
- * {@link LeaderCore}.
+ * Decides whether publishes wait for a mirror to catch up, instead of being nacked, while too few replicas are in sync.
+ * They wait, up to the mirror ack deadline, only for live mirrors that were out of sync before the in-sync set became
+ * too small. Such a mirror may merely be in the backoff after an eviction, possibly by an earlier leader.
+ * Deterministic. Owned by one {@link LeaderCore}.
  */
 final class AwaitedJoins {
     private final InSyncSet inSync;

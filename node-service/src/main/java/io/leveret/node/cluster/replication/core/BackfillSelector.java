@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackfillSelector {
     private BackfillSelector() {}
 
-    /** Returns the oldest live messages among the ids, up to both limits. The first one is always included. */
+    /** Returns the oldest queued messages among the ids, within both limits. The first may exceed the size limit. */
     public static List<LiveMessage> selectBatch(LiveMessages live, IdRangeSet ids, long maxMessages, long maxBytes) {
         List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
@@ -33,7 +33,7 @@ public final class BackfillSelector {
     }
 
     /**
-     * Returns the first live message among the ids that follows {@code after}, or null. Settled messages are skipped.
+     * Returns the first queued message among the ids that follows {@code after}, or null. Settled messages are skipped.
      * They still count as missing on a mirror until the settlement is committed, because a new leader may undo it.
      */
     public static @Nullable LiveMessage firstAfter(LiveMessages live, IdRangeSet ids, MessageId after) {

@@ -11,7 +11,8 @@ import java.util.Map;
  * letters that its successor has already settled, and that the target no longer deduplicates.
  *
  * <p>A new target leader may start with an empty table: a node applies metadata in order, so it sees that a source's
- * leader was replaced before it sees the new target leader. Owned by the queue's executor. Bound: one entry per source.
+ * leader was replaced before it sees the new target leader. Holds one entry per source queue. Owned by the queue's
+ * executor.
  */
 final class DeadLetterSources {
     private static final MessageId MAX_ID = new MessageId(Long.MAX_VALUE, 0);
@@ -25,7 +26,7 @@ final class DeadLetterSources {
         this.output = output;
     }
 
-    /** Opens a source leader's session and closes its predecessors'. Returns false if a later leader has opened one. */
+    /** Opens a session for a source queue's leader, fencing older epochs. Returns false if a newer epoch was seen. */
     boolean admit(OriginMessage.Open open, Map<ChannelKey, OriginChannel> channels) {
         Long highestEpoch = epochsBySource.get(open.source());
         if (highestEpoch != null && highestEpoch > open.sourceEpoch()) {
@@ -43,7 +44,7 @@ final class DeadLetterSources {
         return epochsBySource.size();
     }
 
-    /** Removes the dedupe entries of dead letters that have permanently left their source. */
+    /** Removes the deduplication entries of dead letters that their source queue has settled and will not resend. */
     void onDeadLettersSettled(OriginMessage.DeadLettersSettled settled) {
         if (log.state().dedupe().deadLetterSources().contains(settled.source())) {
             log.appendEvent(new ReplicaRecord.DeadLettersSettled(
@@ -61,7 +62,7 @@ final class DeadLetterSources {
         }
     }
 
-    /** Discards the progress of restores, so that a restore that resumes after a purge starts this queue over. */
+    /** Resets the progress of backup restores, so that a restore that resumes after a purge starts from scratch. */
     void resetRestores() {
         for (long source : RestorePublishIds.sources(log.state())) {
             log.appendEvent(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, MAX_ID, new IdRangeSet()));

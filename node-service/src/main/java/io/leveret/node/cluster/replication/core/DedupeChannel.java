@@ -19,9 +19,9 @@ final class DedupeChannel {
     private static final int MIN_COMPACTION_THRESHOLD = 16;
 
     final ChannelKey key;
-    /** The highest number ever accepted, or 0 if none. */
+    /** The highest publish number ever accepted from this channel, or 0 if none. */
     long highestNumber;
-    /** Whether the channel is closed, and only retained because of a freeze. */
+    /** Whether the channel is closed. Its entries are then kept only to detect duplicates in a pending merge. */
     boolean isClosed;
 
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -29,7 +29,7 @@ final class DedupeChannel {
     private long[] indexes = new long[INITIAL_CAPACITY];
     private int head;
     private int count;
-    /** Size at which trimming next scans all entries during a freeze. Doubling it keeps the cost O(1) amortised. */
+    /** Entry count that triggers the next full scan in {@link #trim}. Doubled each time, for amortised O(1) cost. */
     private int compactionThreshold = MIN_COMPACTION_THRESHOLD;
 
     DedupeChannel(ChannelKey key) {
@@ -69,7 +69,7 @@ final class DedupeChannel {
         return binarySearch(number) >= 0;
     }
 
-    /** Returns the id under which the number was accepted, or null. */
+    /** Returns the message id that was assigned to the publish with this number, or null. */
     @Nullable
     MessageId get(long number) {
         int offset = binarySearch(number);
@@ -87,7 +87,7 @@ final class DedupeChannel {
         count--;
     }
 
-    /** Removes the numbers below the floor, except those with an id from before the frozen epoch. */
+    /** Removes the publish numbers below {@code floor}, except those accepted before {@code frozenEpoch}. */
     void trim(long floor, long frozenEpoch) {
         while (count > 0 && numbers[head] < floor && epochs[head] >= frozenEpoch) {
             head = (head + 1) & (numbers.length - 1);
@@ -103,7 +103,7 @@ final class DedupeChannel {
         retainIf(number -> number >= floor, frozenEpoch);
     }
 
-    /** Removes the numbers that fail the predicate, except those with an id from before the frozen epoch. */
+    /** Removes the publish numbers that fail the predicate, except those accepted before {@code frozenEpoch}. */
     void retainIf(LongPredicate shouldRetain, long frozenEpoch) {
         int retainedCount = 0;
         for (int offset = 0; offset < count; offset++) {

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * A dead letter is recorded under its source queue instead of a channel. Dead letters arrive in any order, and their
  * entries are removed when the source reports them as settled.
  *
- * <p>An entry is only valid while its id is known to the replica, which the caller must check. Bounds: the unconfirmed
- * publishes of all origins; during a freeze, also those from when it started; and {@link #MAX_RESENT_ENTRIES} resent
- * publishes, of which the oldest are evicted first.
+ * <p>An entry is only valid while the replica has or has settled its message, which the caller must check. The tables
+ * hold the unconfirmed publishes of all channels, those retained by a freeze, and up to {@link #MAX_RESENT_ENTRIES}
+ * resent publishes, of which the oldest are evicted first.
  */
 public final class DedupeTables {
-    /** Uses up to about 15 MB. Beyond this limit a merge may create a duplicate, but no message is lost. */
+    /** Maximum number of resent publishes tracked (about 15 MB). Exceeding it may cause duplicates, but no loss. */
     static final int MAX_RESENT_ENTRIES = 100_000;
 
     private final Map<ChannelKey, DedupeChannel> channels = new HashMap<>();
@@ -45,7 +45,7 @@ public final class DedupeTables {
     private long frozenEpoch;
     /** Caches the last lookup, because a channel's publishes arrive in batches. */
     private @Nullable DedupeChannel cachedChannel;
-    /** The replica's own tables from before its cut. Retained until it is in sync. */
+    /** This mirror's tables from before it copied the leader's for resynchronisation. Kept until it is in sync. */
     private @Nullable DedupeTables previousTables;
 
     DedupeTables copy() {
@@ -65,7 +65,7 @@ public final class DedupeTables {
         return frozenEpoch;
     }
 
-    /** Retains the replica's own tables besides the leader's, in case it leads before its messages are compared. */
+    /** Keeps a mirror's old tables alongside the leader's, in case the mirror is promoted before it is in sync. */
     void retainPrevious(DedupeTables oldTables, Predicate<MessageId> isLive) {
         DedupeTables retained = new DedupeTables();
         if (oldTables.previousTables != null) {
@@ -75,14 +75,14 @@ public final class DedupeTables {
         previousTables = retained.channels.isEmpty() && retained.resent.isEmpty() ? null : retained;
     }
 
-    /** Called once the replica is in sync, since the leader's tables then cover all its messages. */
+    /** Discards the mirror's old tables once it is in sync, since the leader's tables then cover all its messages. */
     void discardPrevious() {
         previousTables = null;
     }
 
     /**
-     * Finds publishes that a cut but unsynchronised replica has under two ids: live under its own, and known under the
-     * leader's. Returns its own ids, which the caller must settle.
+     * Finds the messages that a partly synchronised mirror has queued under one id, while its former leader had
+     * accepted the same publish under another. Returns the mirror's ids, which the caller must settle.
      */
     IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         IdRangeSet duplicates = new IdRangeSet();
@@ -100,7 +100,7 @@ public final class DedupeTables {
         return duplicates;
     }
 
-    /** Restores the replica's own earlier tables when it becomes the leader before it was in sync. */
+    /** Merges a mirror's old tables back in when it is promoted to leader before it was in sync. */
     void restorePrevious(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         if (previousTables != null) {
             addLiveEntries(previousTables, isLive, knownIds::contains);
@@ -109,7 +109,7 @@ public final class DedupeTables {
     }
 
     /**
-     * Copies the entries of live messages that have no valid entry in these tables. Settled messages are skipped,
+     * Copies the entries of queued messages that have no valid entry in these tables. Settled messages are skipped,
      * because they may have been settled only as duplicates of a message that this replica lacks.
      */
     private void addLiveEntries(DedupeTables other, Predicate<MessageId> isLive, Predicate<MessageId> isValid) {
@@ -136,10 +136,10 @@ public final class DedupeTables {
         frozenEpoch = epoch;
     }
 
-    /** The state that is needed to undo the end of a freeze. */
+    /** The state that {@link #thaw} clears, saved so that {@link #undoThaw} can restore it. */
     record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet duplicateIds) {}
 
-    /** Ends the freeze, once no abandoned replica is left to merge. Returns the state for {@link #undoThaw}. */
+    /** Stops retaining old entries, once no replica is left to merge. Returns the state for {@link #undoThaw}. */
     FreezeState thaw() {
         FreezeState state = new FreezeState(frozenEpoch, resent, duplicateIds);
         frozenEpoch = 0;
@@ -154,7 +154,7 @@ public final class DedupeTables {
         duplicateIds = state.duplicateIds();
     }
 
-    /** Removes the closed channels that were retained for a freeze, once its end is committed. */
+    /** Removes the closed channels that were kept for a pending merge. Called when {@link #thaw} is committed. */
     void removeClosedChannels() {
         if (frozenEpoch == 0) {
             channels.values().removeIf(channel -> channel.isClosed);
@@ -163,8 +163,8 @@ public final class DedupeTables {
     }
 
     /**
-     * During recovery, adds a publish from a {@link ReplicaRecord.SettledTransients}, unless it already has an entry
-     * with a known id. An entry with an unknown id belongs to an earlier attempt that was undone.
+     * During recovery, adds a publish from a {@link ReplicaRecord.SettledTransients}, unless it is already recorded
+     * under an id in {@code knownIds}. An entry with any other id is left over from an attempt that was rolled back.
      */
     void addRecovered(PublishId publishId, MessageId id, boolean isResent, IdRangeSet knownIds) {
         if (isResent) {
@@ -203,7 +203,7 @@ public final class DedupeTables {
         return table;
     }
 
-    /** Records a publish. Returns its channel's previous highest number for {@link #undoAccept}, or -1 if it is new. */
+    /** Records a publish. Returns the channel's previous highest number, or -1 for a new channel, for use in undo. */
     long accept(PublishId publishId, long epoch, long index) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         long previousHighest = channel.count() == 0 && channel.highestNumber == 0 ? -1 : channel.highestNumber;
@@ -226,7 +226,7 @@ public final class DedupeTables {
         }
     }
 
-    /** Records a merged message's publish id and returns true, unless it already has an entry with a known id. */
+    /** Records a merged message's publish id. Returns false if it already maps to an id in {@code knownIds}. */
     boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         MessageId existing = channel.get(publishId.number());
@@ -305,7 +305,7 @@ public final class DedupeTables {
         }
     }
 
-    /** Removes the channel's entries below the floor, once the publish that carried the floor is committed. */
+    /** Removes the channel's entries below {@code floor}, its lowest unconfirmed publish number. Called on commit. */
     void trim(PublishId publishId, long floor) {
         DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel != null) {
@@ -314,8 +314,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Called when the closing of a channel is committed. {@code isLost} means that its node restarted, so its last
-     * publishes may also have reached another leader and have duplicates.
+     * Called when the closing of a channel is committed. {@code isLost} means that the publisher's node restarted, so
+     * another leader may also have accepted the channel's last publishes.
      */
     void closeChannel(ChannelKey key, boolean isLost) {
         DedupeChannel channel = channels.get(key);
@@ -338,7 +338,7 @@ public final class DedupeTables {
         }
     }
 
-    /** Removes the given dead letters and all below the floor, once their settlement at the source is committed. */
+    /** Removes the entries of dead letters settled in their source queue: those given, and all below {@code floor}. */
     void removeDeadLetters(long source, MessageId floor, IdRangeSet deadLetters) {
         cachedChannel = null;
         channels.values().removeIf(channel -> {
@@ -422,7 +422,7 @@ public final class DedupeTables {
         return read(in, 0);
     }
 
-    /** Reads the tables. {@code depth} is used to reject nested previous tables. */
+    /** Reads the tables. {@code depth} is the nesting level of {@link #previousTables}, which must not exceed 1. */
     private static DedupeTables read(RecordReader in, int depth) {
         DedupeTables tables = new DedupeTables();
         if (in.getFlag()) {

@@ -3,8 +3,8 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * Tracks the last event that a replica has on disk, from the counts of appended and durable records. An unjournalled
- * event (a transient message) becomes durable with the preceding one. Bound: the records that are not written yet.
+ * Tracks the last event that a replica has on disk. An event that is not journalled (a transient message) counts as
+ * durable once the preceding event is. Holds one entry per record that is not on disk yet.
  */
 final class DurabilityTracker {
     private static final int INITIAL_CAPACITY = 2;

@@ -13,25 +13,25 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the replicas that a commit waits for: the leader, those in sync according to the metadata, and those with a
- * pending join. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
+ * Tracks the replicas that a commit waits for: the leader, the in-sync mirrors, and mirrors proposed for the in-sync
+ * set. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
  */
 final class InSyncSet {
-    /** How often the end of the log is sampled per mirror deadline, in order to detect late mirrors. */
+    /** Number of times that the log end is sampled per mirror ack timeout, in order to detect late mirrors. */
     private static final int SAMPLES_PER_DEADLINE = 8;
 
     private final int localNode;
     private final ProtocolRules rules;
     private final Map<Integer, MirrorSession> sessions = new HashMap<>();
-    /** Proposed joins whose outcome is not known yet, by node. */
+    /** Proposals to add a mirror to the in-sync set whose outcome is not known yet, by node. */
     private final Map<Integer, PendingJoin> pendingJoins = new HashMap<>();
-    /** The time since which each needed node has been without a session. */
+    /** The time since which each in-sync mirror has been disconnected from the leader, by node. */
     private final Map<Integer, Long> absentSince = new HashMap<>();
-    /** The time since which each needed node has failed to catch up. A new session does not reset it. */
+    /** The time since which each in-sync mirror has failed to catch up, by node. Reconnecting does not reset it. */
     private final Map<Integer, Long> behindSince = new HashMap<>();
-    /** Past ends of the log. An unacknowledged event before a sample is at least as old as that sample. */
+    /** Timestamped samples of the log end, which give a lower bound for the age of an unacknowledged event. */
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    /** Nodes whose shrink was proposed. Only used if {@link ProtocolRule#SHRINK_COUNTS_WHEN_APPLIED} is disabled. */
+    /** Nodes treated as out of sync as soon as their removal is proposed. Only tests enable this unsafe behaviour. */
     private final Set<Integer> assumedRemoved = new HashSet<>();
 
     private ReplicaSet placement;
@@ -51,7 +51,7 @@ final class InSyncSet {
         return placement;
     }
 
-    /** Applies a newer placement. Closes sessions of earlier boots and generations, and resolves older joins. */
+    /** Applies a newer placement. Drops the sessions of restarted or replaced mirrors, and outdated join proposals. */
     void updatePlacement(ReplicaSet newPlacement) {
         placement = newPlacement;
         pendingJoins.values().removeIf(join -> join.version() < newPlacement.version());
@@ -75,7 +75,7 @@ final class InSyncSet {
         return Collections.unmodifiableCollection(sessions.values());
     }
 
-    /** Returns an immutable snapshot of the sessions that receive events. */
+    /** Returns an immutable snapshot of the mirror sessions to which the leader streams events. */
     List<MirrorSession> streamingSessions() {
         return streamingSessions;
     }
@@ -108,7 +108,7 @@ final class InSyncSet {
         return pendingJoins.containsKey(node);
     }
 
-    /** Returns whether the node is adopted on a Hello, rather than compared and backfilled. */
+    /** Returns whether a connecting mirror can resume from the leader's log, without a full resynchronisation. */
     boolean shouldAdopt(int node) {
         return placement.isInSync(node)
                 || (isPendingJoin(node) && rules.isEnabled(ProtocolRule.PENDING_JOIN_IS_ADOPTED));
@@ -118,17 +118,17 @@ final class InSyncSet {
         pendingJoins.put(session.node(), new PendingJoin(session, placement.version()));
     }
 
-    /** Visits the joins whose outcome is not known yet. Proposing them again is harmless. */
+    /** Visits the undecided proposals to add a mirror to the in-sync set. Proposing them again is harmless. */
     void forEachPendingJoin(BiConsumer<MirrorSession, Long> visitor) {
         pendingJoins.values().forEach(join -> visitor.accept(join.session(), join.version()));
     }
 
-    /** Returns the last event that all needed replicas have received, given the leader's last event. */
+    /** Returns the last event that all replicas required for a commit have received, given the leader's last event. */
     MessageId minReceived(MessageId leaderPosition) {
         return minPosition(leaderPosition, false);
     }
 
-    /** Returns the last event that all needed replicas have on disk, given the leader's last durable event. */
+    /** Returns the last event that all replicas required for a commit have on disk, given the leader's position. */
     MessageId minDurable(MessageId leaderPosition) {
         return minPosition(leaderPosition, true);
     }
@@ -172,7 +172,7 @@ final class InSyncSet {
         return iterator.next();
     }
 
-    /** Returns whether a needed mirror has missed the deadline to ack an event. An idle mirror is never late. */
+    /** Returns whether an in-sync mirror has missed the deadline to ack an event. An idle mirror is never late. */
     boolean isLate(int node, long now, long deadlineNanos, boolean hasPendingCommit) {
         MirrorSession session = sessions.get(node);
         if (session == null || !session.isStreaming()) {

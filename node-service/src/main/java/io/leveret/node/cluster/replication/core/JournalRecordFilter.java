@@ -27,9 +27,9 @@ final class JournalRecordFilter {
     }
 
     /**
-     * Returns the record to journal before an event that settled transient messages, or null. It holds their publish
-     * ids, which no other record has. These must survive a restart while their origins may resend them, or a resend
-     * would be treated as a new message and delivered after its ack.
+     * Returns a record with the publish ids of the transient messages that the event settled, or null if there are
+     * none. No other journal record has these ids. They must survive a restart while the publishes may be resent, or a
+     * resend would be treated as a new message and delivered again after it was acked.
      */
     static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();
@@ -47,7 +47,7 @@ final class JournalRecordFilter {
             }
         }
         if (!pagedOutIds.isEmpty()) {
-            // These messages were paged out together with their publish ids, but the dedupe tables still have them.
+            // Paged-out messages have no publish id in memory, so look it up in the dedupe tables.
             dedupe.forEachPublish(
                     pagedOutIds,
                     (publishId, id) -> publishes.add(new ReplicaRecord.SettledTransients.Publish(

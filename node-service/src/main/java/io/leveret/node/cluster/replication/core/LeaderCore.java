@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Owned by the queue's executor. Call {@link #advance()} once after each batch of inputs. Time is supplied through
- * {@link #tick}. Bounds: one comparison and one backfill per mirror at a time, and the tail as described in
- * {@link ReplicaState}.
+ * {@link #tick}. Memory is limited to one comparison and one backfill per mirror at a time, plus the uncommitted events
+ * in {@link ReplicaState}.
  */
 public final class LeaderCore implements QueueLog {
     private final int localNode;
@@ -61,7 +61,7 @@ public final class LeaderCore implements QueueLog {
     private boolean isRefusingPublishes;
     private boolean isDelayingTransients;
 
-    /** Creates the core for an epoch that the replica has not led before. It owns the state while it leads. */
+    /** Creates the leader for a new epoch. It takes ownership of {@code state} until the leadership ends. */
     public LeaderCore(
             ReplicaState state,
             ReplicaSet placement,
@@ -126,17 +126,17 @@ public final class LeaderCore implements QueueLog {
         return epoch;
     }
 
-    /** Returns the last event that every needed replica has received. */
+    /** Returns the commit point: the last event that all in-sync and joining replicas have received. */
     public MessageId committed() {
         return log.committed();
     }
 
-    /** Returns the last event that every needed replica has on disk. */
+    /** Returns the last event that all in-sync and joining replicas have on disk. */
     public MessageId durable() {
         return log.durable();
     }
 
-    /** Returns whether every event is committed and on disk on all needed replicas, as a handover requires. */
+    /** Returns whether every event is committed and on disk on all in-sync replicas, as a handover requires. */
     public boolean isQuiescent() {
         return log.committed().equals(state.end()) && log.durable().equals(state.end());
     }
@@ -162,9 +162,9 @@ public final class LeaderCore implements QueueLog {
         return id;
     }
 
-    // ---- origins
+    // ---- publishers
 
-    /** Handles a message from a local or remote origin. */
+    /** Handles a request from a publishing channel on this or another node. */
     public void onMessage(OriginMessage.ToLeader message) {
         if (message.epoch() != epoch) {
             output.sendNotLeader(message.channel(), message.epoch(), message.session());
@@ -185,7 +185,7 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /** Rejects a message and ends its session, so that no later publish overtakes it. The origin will retry. */
+    /** Rejects a request and ends its session, so that no later publish overtakes it. The sender will retry. */
     public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = channels.get(key);
@@ -269,9 +269,9 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * Returns whether the acks of these messages may be confirmed. That is safe for ids that were in this leader's log,
-     * which are settled by now. Any other id, even if known from another replica or a later purge, may belong to an
-     * uncommitted publish. Its origin will resend it, and the message would return under another id.
+     * Returns whether a transaction's acks for these message ids may be confirmed. That is safe for ids from this
+     * leader's own log, which are settled by now. Any other id may belong to an uncommitted publish, which would be
+     * resent, so that the acked message would return under another id.
      */
     private boolean canConfirmAcks(IdRangeSet ids) {
         boolean[] isSafe = {
@@ -326,7 +326,7 @@ public final class LeaderCore implements QueueLog {
 
     // ---- metadata and time
 
-    /** Applies a newer placement. Returns false if this leadership has ended, and the core must not be used again. */
+    /** Applies a newer placement. Returns false if the leadership has ended; this object must then be discarded. */
     public boolean updatePlacement(ReplicaSet newPlacement) {
         state.autoResyncMirrors.update(newPlacement);
         if (newPlacement.epoch() > epoch || newPlacement.leader() != localNode) {
@@ -341,12 +341,12 @@ public final class LeaderCore implements QueueLog {
         return true;
     }
 
-    /** Sets the check for whether another cluster has a copy. If so, a purge does not mark unknown ids as known. */
+    /** Sets the check for whether another cluster has a copy of the queue. If so, a purge spares unseen messages. */
     public void setReplicatedCheck(BooleanSupplier isReplicated) {
         log.setReplicatedCheck(isReplicated);
     }
 
-    /** Settles a message that no replica can read. A passive cluster sets its own copy aside. */
+    /** Drops a message that is corrupt on every replica. A passive cluster saves its intact copy for the operator. */
     public void dropCorrupt(MessageId id) {
         log.dropCorrupt(id);
     }
@@ -368,7 +368,7 @@ public final class LeaderCore implements QueueLog {
         awaitedJoins.update(requiredInSync);
     }
 
-    /** Makes pending proposals and checks for late mirrors. Call about ten times per mirror deadline. */
+    /** Repeats pending metadata proposals and checks for late mirrors. Call about ten times per mirror ack timeout. */
     public void tick(long nowNanos) {
         ReplicaSet placement = inSync.placement();
         if (!placement.isOpened()) {
@@ -391,7 +391,7 @@ public final class LeaderCore implements QueueLog {
         advance();
     }
 
-    /** Returns the configured deadline, extended while a very large message is in transit to a mirror's node. */
+    /** Returns the mirror ack timeout, which is extended while a very large message is in transit to a mirror. */
     public long mirrorDeadlineNanos() {
         long deadline = settings.mirrorDeadlineNanos();
         for (MirrorSession session : inSync.streamingSessions()) {
@@ -408,7 +408,7 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /** Enables the eviction of lagging mirrors before their deadline. */
+    /** Enables removing lagging mirrors from the in-sync set before their ack timeout expires. */
     public void enableEviction(MirrorEviction eviction) {
         MirrorLagDetector detector = new MirrorLagDetector(inSync, eviction);
         lagDetector = detector;
@@ -455,7 +455,7 @@ public final class LeaderCore implements QueueLog {
         return id;
     }
 
-    /** Stops or resumes accepting publishes. Origins retain and resend the refused ones. */
+    /** Stops or resumes accepting publishes. Refused publishes are kept by the publisher's node and resent later. */
     public void setRefusingPublishes(boolean refusing) {
         isRefusingPublishes = refusing;
     }
@@ -484,7 +484,7 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /** Ends the session of a mirror with too many unacknowledged events. It starts a new one once it has caught up. */
+    /** Ends the session of a mirror with too many unacked events. The mirror reconnects once it has caught up. */
     public void endSession(MirrorSession session) {
         if (inSync.session(session.node()) == session) {
             inSync.close(session.node());
@@ -497,7 +497,7 @@ public final class LeaderCore implements QueueLog {
         reconciliation.onBodiesRead(session, copies);
     }
 
-    /** Abandons a {@link LeaderOutput#readForBackfill} that had to wait, and selects its messages again. */
+    /** Restarts a backfill read that had to wait, with a fresh selection of the messages that the mirror lacks. */
     public void resumeBackfill(MirrorSession session) {
         reconciliation.resumeBackfill(session);
     }
@@ -548,7 +548,7 @@ public final class LeaderCore implements QueueLog {
         }
         boolean hasAdvanced = log.advance(onCommitted);
         boolean hasEnoughInSync = placement.inSyncCount() >= requiredInSync;
-        // An eviction backoff must not cause nacks.
+        // Too few replicas are in sync. If an evicted mirror may rejoin soon, wait for it instead of nacking.
         boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
         if (!isJoinAwaited && (!awaitingReceipt.isEmpty() || !awaitingFsync.isEmpty())) {
             if (!isDelayingTransients) {

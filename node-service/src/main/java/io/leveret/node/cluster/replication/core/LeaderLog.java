@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * The leader's log for one epoch. Assigns ids to events, applies them, sends them to the journal and the mirrors, and
- * tracks the commit point. Owned by the queue's executor. Bound: see {@link ReplicaState}, which holds the events.
+ * tracks the commit point. The events are stored in {@link ReplicaState}. Owned by the queue's executor.
  */
 public final class LeaderLog implements QueueLog {
     private final long epoch;
@@ -45,12 +45,12 @@ public final class LeaderLog implements QueueLog {
         return state;
     }
 
-    /** Returns the last event that every needed replica has received. */
+    /** Returns the commit point: the last event that all in-sync and joining replicas have received. */
     public MessageId committed() {
         return committed;
     }
 
-    /** Returns the last event that every needed replica has on disk. */
+    /** Returns the last event that all in-sync and joining replicas have on disk. */
     public MessageId durable() {
         return durable;
     }
@@ -61,7 +61,7 @@ public final class LeaderLog implements QueueLog {
         if (event instanceof QueueEvent.Purged purged) {
             IdRangeSet excludedIds = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
             if (isReplicated.getAsBoolean()) {
-                // Leave unknown ids unknown, because another cluster may have the only copies of those messages.
+                // Do not purge messages that this replica never had: another cluster may hold their only copies.
                 excludedIds.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))
                         .minus(state.knownIds()));
             }
@@ -114,8 +114,8 @@ public final class LeaderLog implements QueueLog {
     }
 
     /**
-     * Returns the abandoned replicas whose messages have not been merged yet. A merged replica stays abandoned until it
-     * is synchronised, which may require an operator.
+     * Returns the replicas left behind by an unclean promotion whose messages have not been merged back yet. The
+     * abandoned flag alone is not enough, since it stays set until the replica is synchronised, possibly manually.
      */
     public List<ReplicaSet.Replica> unmergedReplicas() {
         return placement().replicas().stream()
@@ -130,14 +130,14 @@ public final class LeaderLog implements QueueLog {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));
     }
 
-    /** Settles ids whose publishes this replica has under other ids. */
+    /** Settles duplicate message ids, whose publishes this replica already has under other ids. */
     void settleDuplicates(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.DUPLICATE));
     }
 
     /**
-     * Advances the commit and durable points from the positions of the needed replicas, calling {@code onCommitted} for
-     * each newly committed event. Returns whether the commit point advanced.
+     * Advances the commit point and the durable point based on the mirrors' acks, calling {@code onCommitted} for each
+     * newly committed event. Returns whether the commit point advanced.
      */
     boolean advance(Consumer<Event> onCommitted) {
         MessageId received = inSync.minReceived(state.end());

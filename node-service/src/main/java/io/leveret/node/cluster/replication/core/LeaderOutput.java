@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The side effects of a {@link LeaderCore}. All methods are called on the queue's executor and must not block. */
 public interface LeaderOutput extends ReplicaOutput {
     /**
-     * Sends an event to mirrors, after everything sent earlier. Events may be buffered until the end of the batch, and
-     * go out as {@link ReplicaMessage.Events} with the current {@link LeaderCore#committed()}.
+     * Sends an event to the given mirrors, preserving order. Events may be buffered until the end of the batch, and are
+     * sent as {@link ReplicaMessage.Events} together with the current commit point.
      */
     void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions);
 
@@ -55,6 +55,6 @@ public interface LeaderOutput extends ReplicaOutput {
     /** Confirms or nacks a range of a channel's publishes, except those that already have a result. */
     void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed);
 
-    /** Rejects a session, so that the origin must open a new one. */
+    /** Rejects a channel's publishing session, so that the publisher's node must open a new one. */
     void sendNotLeader(ChannelKey channel, long epoch, long session);
 }

@@ -6,8 +6,8 @@ package io.leveret.node.cluster.replication.core;
  * @param minInSync ha-min-in-sync: publishes are rejected while fewer replicas are in sync; 1 disables the check
  * @param isQuorum true for a quorum queue, which persists every message and uses its majority as {@code minInSync}
  * @param isSyncAutomatic whether ha-sync-mode is automatic
- * @param syncBatchMessages ha-sync-batch-size: the maximum number of messages per backfill
- * @param syncBatchBytes the maximum size of a backfill, which a single message may exceed
+ * @param syncBatchMessages ha-sync-batch-size: the maximum number of messages per synchronisation batch
+ * @param syncBatchBytes the maximum size of a synchronisation batch, which a single message may exceed
  * @param mirrorDeadlineNanos how long an in-sync replica may take to acknowledge an event
  */
 public record LeaderSettings(

@@ -8,8 +8,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Merges the messages that a lossy promotion left on an abandoned replica. Owned by the queue's executor. Bound: one id
- * range at a time per replica. See docs/internals/replication.md, "Merge back after a lossy promotion".
+ * Merges back the messages that only a returning replica has, after an out-of-sync replica was promoted in its absence.
+ * Processes one id range at a time per replica. Owned by the queue's executor. See docs/internals/replication.md,
+ * "Merge back after a lossy promotion".
  */
 final class MergeBack {
     /** Maximum number of id ranges in a merge request, and of messages in its response. */
@@ -32,8 +33,8 @@ final class MergeBack {
     }
 
     /**
-     * Handles the replica's report on a range of ids. Settles the ids that it has settled, and requests its live
-     * messages that are unknown to the leader. Returns whether the merge is complete.
+     * Handles a returning replica's report on a range of message ids. Settles the messages that the replica has
+     * settled, and requests those that the leader never had. Returns whether the merge is complete.
      */
     boolean onRangeReport(MirrorSession session, ReplicaMessage.Held report) {
         IdRangeSet settledRemotely = report.known().minus(report.live()).within(report.from(), report.to());
@@ -76,7 +77,7 @@ final class MergeBack {
 
     /** Requests the next messages, or the next range. Returns true if there is nothing left to request. */
     private boolean requestNext(MirrorSession session) {
-        // One range may cover a million ids, so the replica returns only as many as fit into a response.
+        // One id range may cover a million messages, so the replica returns only as many as fit into a response.
         IdRangeSet nextIds = session.idsToMerge.slice(0, MAX_BATCH_SIZE);
         boolean isComplete = nextIds.isEmpty() && session.mergeRangeEnd.compareTo(session.compareUpTo) >= 0;
         if (!isComplete) {
@@ -87,7 +88,7 @@ final class MergeBack {
         return isComplete;
     }
 
-    /** Merges the messages, recording only the id of a duplicate publish. Returns whether the merge is complete. */
+    /** Appends a replica's messages to the queue, skipping duplicates. Returns whether the merge is complete. */
     boolean merge(MirrorSession session, ReplicaMessage.MergeResponse response) {
         IdRangeSet duplicates = new IdRangeSet();
         IdRangeSet transientDuplicates = new IdRangeSet();

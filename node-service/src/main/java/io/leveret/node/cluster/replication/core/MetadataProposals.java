@@ -6,7 +6,7 @@ package io.leveret.node.cluster.replication.core;
  * leader repeats the proposal.
  */
 public interface MetadataProposals {
-    /** Proposes to open the epoch, which allows this leader to commit. */
+    /** Proposes to mark the leader's epoch as open in the metadata. Until then, the leader commits nothing. */
     void proposeOpen(long epoch);
 
     /** Proposes to add a mirror to the in-sync set. It was fully synchronised at the given placement version. */
@@ -18,6 +18,6 @@ public interface MetadataProposals {
     /** Proposes a planned move of the leadership to the mirror on the given node. */
     void proposeMove(int node, long epoch, long version);
 
-    /** Proposes to clear a replica's abandoned flag, because the leader has merged all its messages. */
+    /** Proposes to record that the leader has merged all messages that an unclean promotion left on a replica. */
     void proposeMergeDone(int node, long epoch, long version);
 }

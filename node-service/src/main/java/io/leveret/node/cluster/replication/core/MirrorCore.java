@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * The mirror ignores epochs below the highest one it has seen, and undoes events only on the leader's instruction.
  *
- * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs to send the ack. Bounds: one
- * range of ids at a time, and {@link MergeBack#MAX_BATCH_SIZE} messages per merge response.
+ * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs to send the ack. Compares one
+ * id range at a time, and sends at most {@link MergeBack#MAX_BATCH_SIZE} messages per merge response.
  */
 public final class MirrorCore {
     private static final MessageId ZERO_ID = MessageId.ZERO;
@@ -45,9 +45,9 @@ public final class MirrorCore {
 
     private long helloNumber;
 
-    /** After {@link ReplicaMessage.Ended}, the record count that must be on disk before the next Hello, or -1. */
+    /** Number of records that must be on disk before reconnecting after the leader ended the session, or -1. */
     private long recordsBeforeNextHello = -1;
-    /** The number of Hellos sent since the last session, and the ticks remaining until the next one. */
+    /** The number of Hello messages sent without a response, and the ticks remaining until the next retry. */
     private int helloAttempts;
 
     private int ticksUntilHello = 1;
@@ -58,11 +58,11 @@ public final class MirrorCore {
     private boolean isStreaming;
     private MessageId committed = MessageId.ZERO;
 
-    /** The number of appended records, up to and including the one that started the session. */
+    /** The journal record count at the start of the session. Nothing is acked as durable until these are on disk. */
     private long sessionStartRecords;
 
     private long controls;
-    /** For each control message that is not on disk yet, the number of records appended up to that message. */
+    /** For each Compared, Backfill or Drop message not yet on disk, the journal record count after applying it. */
     private final ArrayDeque<Long> controlRecords = new ArrayDeque<>();
 
     private long durableControls;
@@ -74,7 +74,7 @@ public final class MirrorCore {
     private long ackedControls = -1;
     private long ackedDurableControls = -1;
 
-    /** @param helloNumber the number of this replica's last Hello in this boot, or 0 */
+    /** @param helloNumber sequence number of this replica's last Hello message since the node started, or 0 */
     public MirrorCore(
             int localNode, long boot, long generation, long helloNumber, ReplicaState state, ReplicaOutput output) {
         this(localNode, boot, generation, helloNumber, state, output, ProtocolRules.ALL);
@@ -109,7 +109,7 @@ public final class MirrorCore {
         return leader;
     }
 
-    /** Returns the number of the last Hello, from which the replica's next core in the same boot continues. */
+    /** Returns the sequence number of the last Hello message, so that a later instance can continue the sequence. */
     public long lastHelloNumber() {
         return helloNumber;
     }
@@ -121,7 +121,7 @@ public final class MirrorCore {
 
     // ---- metadata, connections, time
 
-    /** Applies a newer placement, which must list this node as a mirror with this boot and generation. */
+    /** Applies a newer placement, which must list this replica as a mirror on the current node process. */
     public void updatePlacement(ReplicaSet newPlacement) {
         if (newPlacement.epoch() < epoch && rules.isEnabled(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
@@ -157,8 +157,8 @@ public final class MirrorCore {
     }
 
     /**
-     * Retries the Hello with exponential backoff. Call regularly. Only the response to the latest Hello is accepted, so
-     * the delay must eventually exceed the response time.
+     * Resends the Hello message with exponential backoff until the leader responds. Call regularly. Only a response to
+     * the latest Hello is accepted, so the delay must eventually exceed the leader's response time.
      */
     public void tick() {
         if (session == null && recordsBeforeNextHello < 0 && --ticksUntilHello <= 0) {
@@ -278,14 +278,14 @@ public final class MirrorCore {
         } else if (message instanceof ReplicaMessage.Backfill backfill) {
             handleBackfill(backfill);
         } else if (message instanceof ReplicaMessage.Drop drop) {
-            // Journal the dropped ids as known. A transient message's id was not journalled while it was live.
+            // Journal the dropped ids as settled, since the ids of transient messages are not in the journal yet.
             applyCut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));
             countControlMessage();
         } else if (message instanceof ReplicaMessage.MergeRequest request) {
             handleMergeRequest(request);
         } else if (message instanceof ReplicaMessage.Ended) {
             endSession();
-            // Wait for the fsync, or the leader would send its next window before the last one is on disk.
+            // Reconnect only after the fsync, or the leader would send more events than the disk can keep up with.
             recordsBeforeNextHello = state.appendedCount();
         }
     }
@@ -325,7 +325,7 @@ public final class MirrorCore {
 
     // ---- comparison and backfill
 
-    /** Sends the live and known ids of the next range to the leader. */
+    /** Reports to the leader which messages in the next id range this mirror has queued or has settled. */
     private void reportNextRange() {
         if (session == null || compareFrom.compareTo(compareTo) > 0) {
             return;
@@ -336,7 +336,7 @@ public final class MirrorCore {
             liveIds = liveIds.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = liveIds.last();
         }
-        // An id known only as a duplicate was never settled (the message has another id), so do not report it.
+        // Omit the ids of duplicates. They would look settled, although the message may be queued under another id.
         IdRangeSet known = state.knownIds().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
         known.removeAll(state.dedupe().duplicateIds());
@@ -358,7 +358,7 @@ public final class MirrorCore {
     private void applyCut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) {
         ReplicaRecord.Cut cut = new ReplicaRecord.Cut(from, to, idsToDrop, known);
         state.applyCut(cut, onReleased);
-        // The journal must not record ids as known if they would be unknown after a restart.
+        // Do not journal the ids of queued transient messages, or they would look settled after a restart.
         IdRangeSet durableKnownIds = known.minus(state.idsLostOnRestart(from, to));
         state.writeToJournal(new ReplicaRecord.Cut(from, to, idsToDrop, durableKnownIds), state.end(), output);
     }

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  * healthy ──lags too long──► evicted ──node responds──► backing off ──backoff elapsed──► healthy
  * </pre>
  *
- * Deterministic. Thread-safe; the lock is not acquired while the cluster is healthy. Bound: one entry per node.
+ * Deterministic. Thread-safe; the lock is not acquired while the cluster is healthy. Holds one entry per node.
  */
 public final class MirrorEviction {
 
-    /** Lag is measured in checks, because a clock would also count the pauses of this process. */
+    /** Number of lag checks before eviction. Counted rather than timed, so that local JVM pauses do not count. */
     private static final int LAG_LIMIT_CHECKS = 6;
-    /** Lower than the lag limit, because the first checks elapse before the node is probed. */
+    /** Number of checks without a response before eviction. Below the lag limit, since probing starts later. */
     private static final int SILENCE_LIMIT_CHECKS = 4;
-    /** A node that still responds may lag by this multiple of the limit. The initial backoff is equally long. */
+    /** Multiplier of the lag limit for a node that still responds. The result is also the initial rejoin backoff. */
     private static final int RESPONSIVE_LAG_FACTOR = 7;
 
     private static final int GRACE_ROUND_TRIPS = 3;
     private static final int MAX_BACKOFF_DOUBLINGS = 5;
-    /** The backoff is reset after this multiple of the maximum backoff without an eviction. */
+    /** The rejoin backoff is reset after this multiple of the maximum backoff has passed without an eviction. */
     private static final int BACKOFF_RESET_FACTOR = 4;
 
     private final long maxLagNanos;
@@ -37,9 +37,9 @@ public final class MirrorEviction {
     private final LongSupplier clock;
     private final Map<Integer, EvictionState> evictions = new HashMap<>();
 
-    /** Counts the checks in which a mirror has lagged, and the latest consecutive ones in which its node was silent. */
+    /** Counts the periodic checks in which a mirror has lagged, and the consecutive ones without data from its node. */
     static final class LagState {
-        /** The read counters of the other mirrors' links at the first check. */
+        /** Read counters of the other mirrors' links when the lag started, used to detect which nodes respond. */
         private final Map<Integer, Long> peerReads = new HashMap<>();
 
         private long readCount;
@@ -47,9 +47,9 @@ public final class MirrorEviction {
         private int laggingChecks;
         private int silentChecks;
 
-        /** The node's backlog time at the first check, before a stall could inflate it. */
+        /** Time the node needed to store its backlog when the lag started, before a stall could inflate it, or -1. */
         private long initialBacklogNanos = -1;
-        /** The peak backlog time. The current one shrinks as the node works, and would cut its allowance short. */
+        /** Peak time the node needed to store its backlog. Using the current value would shrink its grace period. */
         private long maxBacklogNanos;
 
         private void recordCheck(MirrorNodes.LinkSample sample) {
@@ -88,8 +88,8 @@ public final class MirrorEviction {
     }
 
     /**
-     * Called for each check in which the node's mirror still lags. {@code others} are the other in-sync mirrors' nodes,
-     * and {@code isSufficient} tests whether the queue could continue with only a subset of them.
+     * Evicts a node if its mirror has lagged for too long. Called on each lag check. {@code others} are the other
+     * in-sync mirrors' nodes, and {@code isSufficient} tests whether a subset of them is enough for the queue.
      */
     void onMirrorLagging(
             int node, LagState lag, boolean hasSession, List<Integer> others, Predicate<List<Integer>> isSufficient) {
@@ -102,12 +102,12 @@ public final class MirrorEviction {
             return;
         }
         if (!isSufficient.test(responders(lag, others))) {
-            // Too few other nodes have responded, so this node may be the one that is partitioned.
+            // Too few other nodes have responded, so the local node may be the one that is partitioned.
             lag.laggingChecks = 0;
         }
         lag.recordCheck(sample);
         long roundTripChecks = GRACE_ROUND_TRIPS * sample.roundTripNanos() / checkIntervalNanos();
-        // A node under heavy load pauses for garbage collection and large copies.
+        // Allow extra time for a node under heavy load, which may pause for garbage collection or large copies.
         long graceChecks = roundTripChecks + lag.initialBacklogNanos / checkIntervalNanos();
         boolean isSilent = lag.laggingChecks >= LAG_LIMIT_CHECKS + graceChecks
                 && lag.silentChecks >= SILENCE_LIMIT_CHECKS + graceChecks;
@@ -154,8 +154,8 @@ public final class MirrorEviction {
     }
 
     /**
-     * Returns whether a node's mirrors must not rejoin yet. Mirrors of idle queues appear up to date even while their
-     * node is frozen, so the backoff only starts once the node responds.
+     * Returns whether an evicted node's mirrors must still wait to rejoin the in-sync set. The backoff only starts once
+     * the node responds, because mirrors of idle queues appear up to date even while their node hangs.
      */
     synchronized boolean isInBackoff(int node, long boot) {
         long now = clock.getAsLong();
@@ -179,7 +179,7 @@ public final class MirrorEviction {
         return nodes.sharesZone(node);
     }
 
-    /** Ends the backoff, because an operator has requested a synchronisation. */
+    /** Lets an evicted node's mirrors rejoin without further backoff. Called when an operator runs sync_queue. */
     synchronized void endBackoff(int node) {
         EvictionState eviction = evictions.get(node);
         if (eviction != null) {

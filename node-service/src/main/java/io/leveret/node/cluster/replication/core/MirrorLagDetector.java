@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas already have. One
- * of those must be in another zone, if the in-sync set spans zones. No mirror therefore counts as lagging if all
- * replicas or all other zones are slow. {@link MirrorEviction} acts on the result. Owned by one {@link LeaderCore}.
+ * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas have, including one
+ * in another zone if the in-sync set spans zones. So no mirror counts as lagging if all replicas, or all other zones,
+ * are slow. {@link MirrorEviction} acts on the result. Owned by one {@link LeaderCore}.
  */
 final class MirrorLagDetector {
 
@@ -32,7 +32,7 @@ final class MirrorLagDetector {
         }
     }
 
-    /** A position that the other replicas have reached but a mirror has not. */
+    /** A lagging mirror: the log position that it has yet to reach, and how long it has been behind. */
     private record LaggingMirror(Progress target, MirrorEviction.LagState lag) {}
 
     MirrorLagDetector(InSyncSet inSync, MirrorEviction eviction) {
@@ -40,7 +40,7 @@ final class MirrorLagDetector {
         this.eviction = eviction;
     }
 
-    /** @param minInSync how many replicas, including the leader, must stay in sync; less than the current number */
+    /** @param minInSync how many replicas, including the leader, must stay in sync; lower than the current count */
     void check(Progress leader, int minInSync) {
         List<Integer> mirrors = inSyncMirrorsExcept(ReplicaSet.NO_NODE);
         laggards.keySet().retainAll(mirrors);
@@ -103,7 +103,7 @@ final class MirrorLagDetector {
         return positions.get(positions.size() - count);
     }
 
-    /** Caps a mirror's durable position at the leader's, because every confirm waits for the leader's disk anyway. */
+    /** Returns a mirror's progress. Its durable position is capped at the leader's, which confirms wait for anyway. */
     private Progress progress(int node, Progress leader) {
         MirrorSession session = inSync.session(node);
         return session == null
@@ -120,7 +120,7 @@ final class MirrorLagDetector {
         inSync.sessions().forEach(session -> eviction.endBackoff(session.node()));
     }
 
-    /** Returns whether a synchronised mirror must wait for its backoff. The sole mirror in another zone need not. */
+    /** Returns whether an evicted mirror must wait to rejoin. It need not if only it would add a second zone. */
     boolean isInBackoff(MirrorSession session) {
         return eviction.isInBackoff(session.node(), session.id.boot())
                 && (eviction.sharesZone(session.node())

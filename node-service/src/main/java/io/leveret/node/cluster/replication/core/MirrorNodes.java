@@ -18,12 +18,12 @@ public interface MirrorNodes {
     @Nullable
     LinkSample probe(int node);
 
-    /** Returns the time that a slow disk needs to store the data sent to the node. That much lag is tolerated. */
+    /** Estimates how long a slow disk would take to store the data sent to the node. That much lag is tolerated. */
     default long backlogNanos(int node) {
         return 0;
     }
 
-    /** Returns the time that a slow network needs for all data in flight to the node, not only replication. */
+    /** Estimates how long a slow network would take to deliver all data in flight to the node, of any kind. */
     default long linkBacklogNanos(int node) {
         return 0;
     }

@@ -5,16 +5,16 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 
 /**
- * The leader's state for one mirror, from one Hello to the next. A {@link Stage#MERGING} session later becomes
- * {@link Stage#CUT}. Owned by the queue's executor.
+ * The leader's state for one replication session with a mirror, which the mirror opens with a Hello message. Owned by
+ * the queue's executor.
  */
 public final class MirrorSession {
     enum Stage {
-        /** An in-sync replica, or a mirror with a pending join. Receives the leader's events. */
+        /** The mirror is in sync, or about to be marked as such, and only needs the leader's stream of events. */
         ADOPTED,
-        /** An abandoned replica, which reports what it has for the merge. Receives no events yet. */
+        /** The leader is merging messages that only this replica has. It receives no events until the next stage. */
         MERGING,
-        /** Any other mirror. Receives the leader's events, while older messages are compared and backfilled. */
+        /** The mirror is out of sync. It receives new events while its older messages are compared and backfilled. */
         CUT
     }
 
@@ -28,17 +28,17 @@ public final class MirrorSession {
     /** Whether the mirror has, at some point in this session, acknowledged all events within the deadline. */
     boolean hasCaughtUp;
 
-    /** The number of control messages sent. The next two fields count those received and those on disk. */
+    /** Number of Compared, Backfill and Drop messages sent. The next two fields count those acked and on disk. */
     long sentControls;
 
     long ackedControls;
     long durableControls;
 
-    /** The last id to compare. Later events are streamed by this leader. */
+    /** The last message id to compare with the mirror. Later events reach it through the leader's event stream. */
     MessageId compareUpTo = MessageId.ZERO;
-    /** The event that must be committed before the mirror may join, since an in-sync replica cannot undo its base. */
+    /** The event that must be committed before the mirror may become in sync, as it cannot undo events up to it. */
     MessageId joinAfter = MessageId.ZERO;
-    /** Whether all ranges have been compared. */
+    /** Whether all of the mirror's message ids have been compared with the leader's. */
     boolean isCompared;
     /** The messages that the mirror lacks and that have not been sent yet. */
     IdRangeSet missingIds = new IdRangeSet();
@@ -46,7 +46,7 @@ public final class MirrorSession {
     boolean isReading;
     /** Whether the mirror is being backfilled. With ha-sync-mode manual, this requires sync_queue. */
     public boolean isSynchronising;
-    /** Messages that the abandoned replica has and the leader lacks. Dropped once the merge is safely stored. */
+    /** Messages that the mirror must drop, but only once the leader has safely stored those merged from it. */
     IdRangeSet deferredDropIds = new IdRangeSet();
 
     /** The ids up to {@code mergeRangeEnd} whose messages the leader has yet to merge from this replica. */

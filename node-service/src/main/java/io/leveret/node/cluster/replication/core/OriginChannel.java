@@ -14,7 +14,7 @@ final class OriginChannel {
     long session;
     /** The number of the last publish received in the session. */
     long lastNumber;
-    /** The range of publish numbers being coalesced into one confirm. Empty while its end is 0. */
+    /** The range of publish numbers being coalesced into one confirm. Empty while {@code confirmTo} is 0. */
     long confirmFrom;
 
     long confirmTo;

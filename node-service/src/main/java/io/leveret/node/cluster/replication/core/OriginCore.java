@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * closed  ──► once nothing is pending: send Close, await its result, then finish
  * </pre>
  *
- * Owned by the channel's executor. Time is supplied by the caller. Bound: the channel's window of unconfirmed
- * publishes.
+ * Owned by the channel's executor. Time is supplied by the caller. Memory is bounded by the channel's limit on
+ * unconfirmed publishes.
  */
 public final class OriginCore {
     private static final int INITIAL_CAPACITY = 1;
-    /** About a century. */
+    /** A timeout of about a century, which never expires but does not overflow when added to a timestamp. */
     private static final long NO_DEADLINE = Long.MAX_VALUE / 3;
     /** How long a closed channel keeps trying to notify the leader: one minute. */
     private static final long CLOSE_TIMEOUT_NANOS = 60_000_000_000L;
@@ -69,7 +69,7 @@ public final class OriginCore {
         this(channel, deadlineNanos, output, ProtocolRules.ALL);
     }
 
-    /** Creates an origin for a queue's dead letters, which have no deadline. */
+    /** Creates an instance that publishes a queue's dead letters. These never time out. */
     public OriginCore(ChannelKey channel, DeadLetterSource source, OriginOutput output) {
         this(channel, NO_DEADLINE, output, ProtocolRules.ALL, source);
     }
@@ -101,12 +101,12 @@ public final class OriginCore {
         publish(number, message, false, nowNanos);
     }
 
-    /** Adds a publish. {@code isResent} marks one that was sent before under another number or channel. */
+    /** Adds a publish. {@code isResent} is true if the message was sent before under another number or channel. */
     public void publish(long number, Message message, boolean isResent, long nowNanos) {
         add(number, message, isResent, nowNanos);
     }
 
-    /** Adds the acks of a transaction, by message id. They share the numbering of the publishes. */
+    /** Adds a transaction's consumer acks, by message id. They are numbered and confirmed like a publish. */
     public void settle(long number, IdRangeSet ids, long nowNanos) {
         add(number, ids, false, nowNanos);
     }
@@ -135,8 +135,8 @@ public final class OriginCore {
     }
 
     /**
-     * Updates the leader. {@code leaderNode} is {@link ReplicaSet#NO_NODE} while it is unreachable, and
-     * {@code connectionNumber} changes on every reconnect.
+     * Switches to the queue's current leader. {@code leaderNode} is {@link ReplicaSet#NO_NODE} while the leader is
+     * unreachable, and {@code connectionNumber} changes on every reconnect.
      */
     public void updateLeader(int leaderNode, long leaderEpoch, long connectionNumber) {
         if (leaderNode == leader && leaderEpoch == epoch && connectionNumber == connection) {
@@ -152,14 +152,14 @@ public final class OriginCore {
         openSession();
     }
 
-    /** Opens a new session with the same leader if it rejected the last one. Call after a delay on NotLeader. */
+    /** Opens a new session if the leader rejected the previous one. Call some time after a NotLeader response. */
     public void retry() {
         if (!isOpen) {
             openSession();
         }
     }
 
-    /** Drops the publishes that were sent to a local leader. Used only without OWN_PUBLISHES_ARE_KEPT, in tests. */
+    /** Drops the publishes that were sent to a local leader. Only used by tests, to prove that this is unsafe. */
     private void dropSent() {
         while (count > 0 && firstSentEpochs[head] != 0) {
             payloads[head] = null;
@@ -189,7 +189,7 @@ public final class OriginCore {
         closeIfEmpty();
     }
 
-    /** Resends pending publishes in order. Repeats each lookup, as a local leader may respond and change the ring. */
+    /** Resends pending publishes in order. A local leader may respond re-entrantly, so the index is recomputed. */
     private void resend() {
         int i = 0;
         while (isOpen && i < count) {
@@ -216,7 +216,7 @@ public final class OriginCore {
         }
     }
 
-    /** Handles a result or a rejected session. After a rejection, call {@link #retry} with a delay. */
+    /** Handles a confirm, a nack or a session rejection from the leader. After a rejection, call {@link #retry}. */
     public void onMessage(OriginMessage.ToOrigin message) {
         if (message instanceof OriginMessage.PublishResult response) {
             completeRange(response.from(), response.to(), response.isConfirmed());
@@ -274,7 +274,7 @@ public final class OriginCore {
             hasCloseDeadline = true;
             closeDeadline = nowNanos + Math.min(deadlineNanos, CLOSE_TIMEOUT_NANOS);
         }
-        // Give up notifying the leader. It removes the channel anyway when this node restarts.
+        // Give up notifying the leader of the close. The leader removes the channel anyway when this node restarts.
         if (hasCloseDeadline && closeDeadline - nowNanos <= 0) {
             finish();
             return;
@@ -296,8 +296,8 @@ public final class OriginCore {
     }
 
     /**
-     * Notifies the target that dead letters have permanently left their source. An unreachable target keeps their
-     * dedupe entries until a later floor passes them.
+     * Notifies the target queue that dead letters have been settled in their source queue. If it is unreachable, it
+     * keeps their deduplication entries until a later notification covers them.
      */
     public void sendDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
         if (isOpen && source != null) {
@@ -315,7 +315,7 @@ public final class OriginCore {
         removeCompleted();
     }
 
-    /** Closes the channel. Pending dead letters are discarded, because their source's next leader resends them. */
+    /** Closes the channel. Pending dead letters are discarded, as the source queue's next leader resends them. */
     public void close() {
         isClosing = true;
         if (source != null) {

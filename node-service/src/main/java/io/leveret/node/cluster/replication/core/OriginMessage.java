@@ -5,8 +5,9 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * A message between an origin and a queue's leader. See docs/internals/replication.md, "Origin and leader". The
- * enclosing frame carries the queue's incarnation. Messages must arrive in the order in which they were sent.
+ * A message between a publisher's node (the origin) and a queue's leader. See docs/internals/replication.md,
+ * "Origin and leader". The enclosing frame carries the queue's incarnation. Messages must arrive in the order in which
+ * they were sent.
  */
 public sealed interface OriginMessage {
     ChannelKey channel();
@@ -23,8 +24,8 @@ public sealed interface OriginMessage {
     sealed interface ToOrigin extends OriginMessage {}
 
     /**
-     * Opens a channel's session. All pending publishes follow, and then new ones. For dead letters, {@code source} and
-     * {@code sourceEpoch} are the source queue's incarnation and epoch; otherwise they are 0.
+     * Opens a channel's publishing session, after which unconfirmed publishes are resent. For dead letters,
+     * {@code source} and {@code sourceEpoch} are the source queue's incarnation and epoch; otherwise they are 0.
      */
     record Open(ChannelKey channel, long epoch, long session, long source, long sourceEpoch) implements ToLeader {
         /** Opens a session for a client's channel. */
@@ -36,13 +37,13 @@ public sealed interface OriginMessage {
     /**
      * A single publish. A dead letter's message already carries its publish id.
      *
-     * @param floor the channel's lowest number that is still pending for this queue
+     * @param floor the channel's lowest publish number that this queue has not confirmed or nacked yet
      * @param firstEpoch the epoch of the first attempt, 0 if this is the first, or {@link #BEFORE_ALL_EPOCHS}
      */
     record Publish(
             ChannelKey channel, long epoch, long session, long number, long floor, long firstEpoch, Message message)
             implements ToLeader {
-        /** Marks a message that was published before under another number, and so may already have been delivered. */
+        /** Value of {@code firstEpoch} for a message that was published before under another publish number. */
         static final long BEFORE_ALL_EPOCHS = -1;
 
         /** Returns this publish with a persistent message, for queues that persist everything. */
@@ -54,12 +55,12 @@ public sealed interface OriginMessage {
     }
 
     /**
-     * The acks of a transaction, by message id. Confirmed like a publish with this number, once they are on disk on all
-     * needed replicas. They are resent to a new leader, which treats already settled messages as acked.
+     * The consumer acks of a transaction, by message id. Confirmed like a publish, once they are on disk on all in-sync
+     * replicas. They are resent to a new leader, which treats already settled messages as acked.
      */
     record Settle(ChannelKey channel, long epoch, long session, long number, IdRangeSet ids) implements ToLeader {}
 
-    /** Closes the channel. Confirmed like a publish with this number. */
+    /** Notifies the leader that the channel has closed. The leader confirms {@code number} as it would a publish. */
     record Close(ChannelKey channel, long epoch, long session, long number) implements ToLeader {}
 
     /**
@@ -74,8 +75,8 @@ public sealed interface OriginMessage {
     record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
 
     /**
-     * Rejects a session, because this node does not lead that epoch, is refusing publishes, or has no such session. The
-     * origin must open another.
+     * Rejects a publishing session, because this node is not the leader in that epoch, is refusing publishes, or does
+     * not have the session. The publisher's node must open a new session.
      */
     record NotLeader(ChannelKey channel, long epoch, long session) implements ToOrigin {}
 }

@@ -8,6 +8,6 @@ public interface OriginOutput {
     /** Called exactly once per publish, when it is confirmed or nacked. */
     void onResult(long number, boolean isConfirmed);
 
-    /** Called when the channel is closed and has no pending publishes, so that the origin can be discarded. */
+    /** Called when the channel is closed and has no pending publishes, so that its state can be discarded. */
     void onFinished();
 }

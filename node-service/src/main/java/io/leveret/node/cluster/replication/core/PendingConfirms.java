@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The publishes that are waiting for an event to be committed, in log order. Consecutive confirms for a channel are
- * coalesced into one range. Owned by the queue's executor. Bound: the same as the tail of {@link ReplicaState}.
+ * coalesced into one range. Holds one entry per unconfirmed publish. Owned by the queue's executor.
  */
 final class PendingConfirms {
     private static final int INITIAL_CAPACITY = 2;
@@ -27,8 +27,8 @@ final class PendingConfirms {
     }
 
     /**
-     * Appends a publish. {@code awaitedEvent} must not precede that of the last one. {@code previous} is the channel's
-     * preceding publish number, since only adjacent confirms can be coalesced.
+     * Adds a publish to be confirmed once {@code awaitedEvent} is committed. Events must be added in log order.
+     * {@code previous} is the channel's preceding publish number, since only adjacent confirms can be coalesced.
      */
     void add(MessageId awaitedEvent, OriginChannel channel, long number, long previous) {
         if (count == epochs.length) {
@@ -42,7 +42,7 @@ final class PendingConfirms {
         previousNumbers[slot] = previous;
     }
 
-    /** Confirms or nacks the publishes whose events are at or before the given one. */
+    /** Confirms or nacks the publishes that are waiting for events up to and including {@code upTo}. */
     void completeUpTo(MessageId upTo, boolean isConfirmed, LeaderOutput output) {
         long epoch = upTo.epoch();
         long index = upTo.index();

@@ -23,17 +23,17 @@ import java.util.concurrent.TimeUnit;
  *   └─committed─ CANCELLING publishes are accepted; a second such event cancels the announcement
  * </pre>
  *
- * The announcement is only valid for the next epoch, and not after a lossy promotion. Only then is the next leader
+ * The announcement is only valid for the next epoch, and only if its leader was in sync. Only then is the next leader
  * guaranteed to have the announcement or its cancellation, with no deliveries in between. In all other cases, a new
  * leader treats all inherited messages as delivered.
  *
- * <p>Owned by the queue's executor. Time is supplied by the caller. Bound: {@link #MAX_ID_RANGES} id ranges per
- * announcement.
+ * <p>Owned by the queue's executor. Time is supplied by the caller. An announcement holds at most
+ * {@link #MAX_ID_RANGES} id ranges.
  */
 public final class PlannedMove {
     public static final Timeouts DEFAULT_TIMEOUTS =
             new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
-    /** Above this many ranges, an announcement has one per epoch, so some undelivered messages count as redelivered. */
+    /** Maximum number of delivered id ranges. More are coalesced, so extra messages get flagged as redelivered. */
     static final int MAX_ID_RANGES = 4096;
 
     /**

@@ -5,45 +5,45 @@ package io.leveret.node.cluster.replication.core;
  * that it detects the violation. See docs/internals/replication.md, "Rules".
  */
 enum ProtocolRule {
-    /** An origin resends pending publishes to a new leader in their original order. */
+    /** The publisher's node resends pending publishes to a new leader in their original order. */
     RESEND_IN_ORDER,
     /** A resent publish carries the epoch in which it was first sent. */
     RESEND_IS_FLAGGED,
-    /** An origin retains a publish until it is confirmed or nacked, even if the leader is local. */
+    /** The publisher's node retains a publish until it is confirmed or nacked, even if the leader is local. */
     OWN_PUBLISHES_ARE_KEPT,
     /** A leader accepts publishes only within an open session. */
     PUBLISH_NEEDS_SESSION,
     /** A mirror ignores all epochs below the highest one it has seen. */
     EPOCHS_ARE_FENCED,
-    /** A mirror accepts only the response to its latest Hello. */
+    /** A mirror accepts only the response to its latest session request (Hello). */
     HELLO_IS_NUMBERED,
-    /** A leader ignores mirrors whose boot or generation differs from the metadata. */
+    /** A leader ignores a mirror whose node process or replica generation differs from that in the metadata. */
     SESSION_NEEDS_BOOT_AND_GENERATION,
-    /** A session ends when its link closes. */
+    /** A mirror's replication session ends when its link to the leader closes. */
     SESSION_ENDS_WITH_CONNECTION,
-    /** Commits wait for a mirror from the moment its join is proposed. */
+    /** Commits wait for a mirror from the moment it is proposed for the in-sync set. */
     PENDING_JOIN_IS_NEEDED,
-    /** A mirror with a pending join is adopted, never cut. */
+    /** A mirror proposed for the in-sync set is treated as in sync when it reconnects, and is not resynchronised. */
     PENDING_JOIN_IS_ADOPTED,
-    /** A mirror joins only when it has fsynced everything sent for the comparison, and every durable event. */
+    /** A mirror becomes in sync only when it has fsynced all synchronisation data and every durable event. */
     JOIN_NEEDS_FSYNC,
-    /** A mirror joins only when everything up to its cut is committed. */
+    /** A mirror becomes in sync only when all events from before the start of its synchronisation are committed. */
     JOIN_NEEDS_COMMITTED_CUT,
-    /** A mirror joins only when everything up to its last comparison is committed. */
+    /** A mirror becomes in sync only when all events from before its last comparison with the leader are committed. */
     JOIN_NEEDS_COMMITTED_COMPARISON,
-    /** A mirror joins only when it has received every committed event. */
+    /** A mirror becomes in sync only when it has received every committed event. */
     JOIN_NEEDS_ALL_RECEIVED,
-    /** A mirror joins only when it has received every message that it lacked. */
+    /** A mirror becomes in sync only when it has received every message that it lacked. */
     JOIN_NEEDS_BACKFILL,
-    /** Commits keep waiting for a late mirror until the leader has applied its Shrink. */
+    /** Commits keep waiting for a late mirror until the leader sees it removed from the in-sync set in the metadata. */
     SHRINK_COUNTS_WHEN_APPLIED,
-    /** A commit requires acks from all needed replicas, not just a majority. */
+    /** A commit requires acks from all in-sync replicas, not just a majority. */
     COMMIT_NEEDS_ALL,
-    /** A leader commits nothing before its epoch is open. */
+    /** A leader commits nothing until the cluster metadata marks its epoch as open. */
     COMMIT_NEEDS_OPEN,
     /** Acks that mirrors sent to an earlier leader do not count. */
     STALE_ACKS_ARE_IGNORED,
-    /** A persistent message is confirmed when every needed replica has it on disk. */
+    /** A persistent message is confirmed only when every in-sync replica has it on disk. */
     PERSISTENT_WAITS_FOR_DISK,
     /** A mirror reports events as durable only once the record that started the session is on disk. */
     DURABLE_ACK_NEEDS_SESSION_ON_DISK,
@@ -53,43 +53,43 @@ enum ProtocolRule {
     TRUNCATION_UNDOES_SETTLES,
     /** A truncation is written to the journal. */
     TRUNCATION_IS_JOURNALLED,
-    /** A resent publish is confirmed only once the leader's log, as of its arrival, is committed. */
+    /** A resent publish is confirmed only once all events that the leader had when it arrived are committed. */
     DUPLICATE_WAITS_FOR_COMMIT,
     /** The dedupe tables retain the entries of settled messages. */
     DEDUPE_REMEMBERS_SETTLED,
     /** Truncating a publish also removes it from the dedupe tables. */
     DEDUPE_ROLLS_BACK,
-    /** A dedupe entry is only valid while its message id is known to the replica. */
+    /** A deduplication entry is only valid if the replica has its message queued, or has settled it. */
     DEDUPE_COUNTS_KNOWN_ONLY,
-    /** During a freeze, the dedupe tables retain all entries from older epochs. */
+    /** After an unclean promotion, deduplication entries of older epochs are kept until all replicas are in sync. */
     FREEZE_STOPS_TRIMMING,
     /** The queue records the publishes that it received more than once. */
     RESENT_IS_REMEMBERED,
-    /** A publish is rejected if its number is not above its channel's highest and its message is unknown. */
+    /** A publish is rejected if its number is out of order for its channel, unless it resends an accepted message. */
     UNKNOWN_LOW_NUMBER_IS_REFUSED,
-    /** A mirror ignores a backfilled message whose id is already known. */
+    /** A mirror ignores a backfilled message that it already has or has settled. */
     BACKFILL_SKIPS_KNOWN,
-    /** Settling a message that the mirror does not have yet marks its id as known. */
+    /** A mirror records the settlement of a message even if it has not received the message yet. */
     SETTLED_MARKS_KNOWN,
-    /** An id that a comparison finds to be missing stays unknown until its message arrives. */
+    /** A message that a mirror lacks is not recorded as seen, and thus settled, before it has been backfilled. */
     MISSING_IS_NOT_KNOWN,
-    /** The leader merges an abandoned replica's messages before it cuts the replica. */
+    /** The leader merges the messages left on a replica by an unclean promotion before resynchronising it. */
     ABANDONED_IS_MERGED,
-    /** A merge only adds messages whose ids are unknown to the leader. */
+    /** A merge only adds messages that the leader neither has nor has settled. */
     MERGE_SKIPS_KNOWN,
     /** A message is not merged if the leader has, or had, the same publish under another id. */
     MERGE_SKIPS_DUPLICATES,
-    /** The leader settles the messages that are settled on the abandoned replica. */
+    /** During a merge, the leader settles the messages that the returning replica has already settled. */
     MERGE_SETTLES_WHAT_IS_SETTLED_THERE,
-    /** A transaction's commit is confirmed only once its acks are on disk on all needed replicas. */
+    /** A transaction's commit is confirmed only once its acks are on disk on all in-sync replicas. */
     TX_ACKS_WAIT_FOR_DISK,
     /** A transaction's commit is rejected if it acks a message that the leader never had. */
     TX_ACKS_OF_UNKNOWN_ARE_REFUSED,
     /** A target queue identifies a dead letter by its source queue and its id in that queue. */
     DEAD_LETTERS_ARE_KNOWN_BY_SOURCE,
-    /** A dead letter that an earlier leader of the source may have sent is marked as redelivered. */
+    /** A dead letter that an earlier leader of its source queue may have sent is marked as redelivered. */
     INHERITED_DEAD_LETTERS_ARE_FLAGGED,
-    /** A target queue ignores a source's leader once it has seen a later one. */
+    /** A queue rejects dead letters from a source queue's leader once it has seen a newer leader of that source. */
     FORMER_SOURCES_ARE_REFUSED,
     /** A resend is flagged as redelivered, unless every leader change since its first attempt was a planned move. */
     ORDER_SINCE_FIRST_SENDING,

@@ -42,9 +42,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Handles a publish whose number is not above its channel's highest. If the message is known, this is a resend,
-     * which is confirmed once the leader's whole log is committed. Otherwise the first attempt was rejected or lost,
-     * and the resend is rejected too: accepting it would reorder messages, and confirming it would lose it.
+     * Handles a publish whose number is not above the highest one accepted from its channel. If the leader has accepted
+     * it before, it is confirmed once the whole log is committed. Otherwise the first attempt was rejected or lost, and
+     * the resend is rejected too: accepting it would reorder messages, and confirming it would lose it.
      */
     private @Nullable MessageId handleResend(OriginMessage.Publish publish, PublishId publishId, DedupeChannel table) {
         MessageId acceptedId = table.get(publish.number());
@@ -60,8 +60,8 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Accepts a new message, flagged as resent if a failed leader may have delivered it. If all leader changes since
-     * its first attempt were planned moves, none has: this leader has everything that its predecessors accepted.
+     * Accepts a new message, and flags it as resent if a failed leader may have delivered it. That is impossible if all
+     * leader changes since the first attempt were planned, as this leader then has all earlier messages.
      */
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();
@@ -73,7 +73,7 @@ final class PublishDeduplicator {
                 && firstEpoch < log.epoch()
                 && !isResent
                 && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
-            // An earlier leader may also have accepted the publish, if its cancellation of the move was lost.
+            // An earlier leader may have cancelled its handover and accepted this publish, with both events lost.
             log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, id));
         }
         return id;
@@ -89,9 +89,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Handles a dead letter. Dead letters arrive in any order, so an unknown one is always accepted, even if it was
-     * accepted before and then lost. It is flagged as resent if an earlier leader of its source may have sent it,
-     * because an earlier leader of this queue may then have delivered it.
+     * Handles a dead letter. Dead letters arrive in any order, so one that this replica has not seen is always
+     * accepted. It is flagged as resent if an earlier leader of the source queue may have sent it, because an earlier
+     * leader of this queue may then have delivered it.
      */
     private @Nullable MessageId handleDeadLetter(
             OriginMessage.Publish publish, PublishId deadLetterId, OriginChannel channel) {

@@ -12,16 +12,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Synchronises a leader's mirrors. In-sync replicas are adopted. All others are cut, compared, backfilled, and then
- * proposed for the in-sync set; an abandoned one is merged first. See {@link MirrorSession}, {@link MergeBack}, and
- * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join".
+ * Synchronises a leader's mirrors. An in-sync mirror only needs the latest events. Any other is compared with the
+ * leader, sent the messages that it lacks, and proposed for the in-sync set. Messages that an unclean promotion left on
+ * it are merged first ({@link MergeBack}). See docs/internals/replication.md, "Adopt and truncate" and
+ * "Cut, compare, backfill and join".
  *
- * <p>Owned by the queue's executor. Bounds per mirror: one comparison of up to {@link ReplicaDiff#MAX_ID_RANGES} id
- * ranges, {@link #MAX_BACKFILLS_IN_FLIGHT} backfills in flight, and the ids of its missing messages.
+ * <p>Per mirror, it holds the ids of the missing messages, one comparison of up to {@link ReplicaDiff#MAX_ID_RANGES} id
+ * ranges, and up to {@link #MAX_BACKFILLS_IN_FLIGHT} batches in flight. Owned by the queue's executor.
  */
 final class Reconciliation {
 
-    /** Two backfills per mirror, so that one is in transit while the mirror writes the other. */
+    /** Maximum unacked batches of missing messages per mirror. One is in transit while the mirror writes the other. */
     private static final int MAX_BACKFILLS_IN_FLIGHT = 2;
 
     private final LeaderLog log;
@@ -312,12 +313,12 @@ final class Reconciliation {
                 && inSync.sessions().stream().allMatch(session -> session.isCompared && session.missingIds.isEmpty());
     }
 
-    /** Sets a condition that prevents a synchronised mirror from joining. */
+    /** Sets a condition that keeps a synchronised mirror from being added to the in-sync set. */
     void blockJoinsWhile(Predicate<MirrorSession> condition) {
         isJoinBlocked = condition;
     }
 
-    /** Proposes a join for every mirror that is fully synchronised. */
+    /** Proposes to add every fully synchronised mirror to the in-sync set. */
     void proposeJoins() {
         List<MirrorSession> sessions = inSync.streamingSessions();
         for (int i = 0; i < sessions.size(); i++) {
@@ -364,7 +365,10 @@ final class Reconciliation {
                 && (isOnDisk || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_FSYNC));
     }
 
-    /** Ends the freeze once all replicas are in sync, as none can then bring back a duplicate or a lost message. */
+    /**
+     * Releases the deduplication entries kept since an unclean promotion, once all replicas are in sync. From then on,
+     * no replica can bring back a duplicate or a lost message.
+     */
     void maybeThaw() {
         DedupeTables dedupe = state.dedupe();
         if ((dedupe.frozenEpoch() == 0 && !dedupe.hasResent())

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a replica's state for the journal. Recovery reads it instead of all earlier records. Message bodies
  * stay in their own records. A checkpoint includes the uncommitted events and their undo information, because a
- * Truncated record may follow it. Transient messages are omitted: after a restart, the live ones are unknown and the
- * settled ones are known, just as if the records had been replayed.
+ * Truncated record may follow it. Transient messages are omitted: after a restart, only the ids of the settled ones
+ * remain, just as if the records had been replayed.
  *
  * <pre>
  * checkpoint = version(1) end baseEnd ends known dedupe live tail
@@ -90,7 +90,7 @@ public final class ReplicaCheckpoint {
         return new ReplicaCheckpoint(state);
     }
 
-    /** Returns the journal positions of the live messages in [from, until). May be called from any thread. */
+    /** Returns the journal positions of the queued messages in [from, until). May be called from any thread. */
     public long[] positionsIn(long from, long until) {
         return live.positionsIn(from, until);
     }
@@ -114,7 +114,7 @@ public final class ReplicaCheckpoint {
         out.flush();
     }
 
-    /** Returns the known ids, excluding those of live transient messages. */
+    /** Returns the ids of all queued or settled messages, except queued transient ones, which a restart loses. */
     private IdRangeSet durableKnownIds() {
         if (!hasTransients) {
             return knownIds;
@@ -153,7 +153,7 @@ public final class ReplicaCheckpoint {
                 | (tailEvent.isPublishIdAdded ? IS_PUBLISH_ID_ADDED : 0)
                 | (newlyKnownIds.isEmpty() ? 0 : HAS_NEWLY_KNOWN_IDS)
                 | (tailEvent.freezeState == null ? 0 : HAS_FREEZE_STATE));
-        // Offset by one, because -1 marks a new channel.
+        // Add one, because the value is -1 for a channel's first publish, and varints are unsigned.
         out.putVarint(tailEvent.previousHighest + 1);
         if (tailEvent.previousResentId != null) {
             out.putId(tailEvent.previousResentId);
@@ -169,7 +169,7 @@ public final class ReplicaCheckpoint {
         writeEntries(out, removed);
     }
 
-    /** A state being recovered. Call {@link #supplyPosition} for each earlier message, then apply the later records. */
+    /** Restores a checkpoint. Call {@link #supplyPosition} for each older message record, then apply newer records. */
     public static final class Restored {
         private final ReplicaState state;
         private final Map<MessageId, TailEvent> eventsByRemovedId = new HashMap<>();

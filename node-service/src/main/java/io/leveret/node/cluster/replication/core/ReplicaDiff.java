@@ -9,13 +9,13 @@ import io.leveret.node.broker.message.MessageId;
  * @param to the end of the compared range; earlier than requested if the leader's ids are too fragmented
  * @param missing the messages that only the leader has
  * @param surplus the messages that only the other side has
- * @param known the ids in the range that are live or settled on the leader
+ * @param known the ids in the range that are queued or settled on the leader
  */
 public record ReplicaDiff(MessageId to, IdRangeSet missing, IdRangeSet surplus, IdRangeSet known) {
     /** Maximum number of id ranges per comparison: about 30 kB, and too little work to delay the queue. */
     public static final int MAX_ID_RANGES = 4096;
 
-    /** @param remoteIds the ids that are live on the other side between {@code from} and {@code to} */
+    /** @param remoteIds the ids of the messages that the other replica holds between {@code from} and {@code to} */
     public static ReplicaDiff of(ReplicaState leader, MessageId from, MessageId to, IdRangeSet remoteIds) {
         IdRangeSet local = leader.liveIds(from, to);
         MessageId end = to;

@@ -26,7 +26,7 @@ public sealed interface ReplicaMessage {
 
     /** A message from a mirror to its leader. */
     sealed interface ToLeader extends ReplicaMessage {
-        /** The session that the message belongs to. A Hello opens it. */
+        /** The replication session that the message belongs to. The mirror opens it with a {@link Hello}. */
         SessionId session();
     }
 
@@ -37,14 +37,14 @@ public sealed interface ReplicaMessage {
     }
 
     /**
-     * Identifies a session by the mirror's boot and generation, and its Hello's number, which starts at 1 and is never
-     * reused within a boot.
+     * Identifies a session by the mirror's node process ({@code boot}), its replica generation, and the sequence number
+     * of its {@link Hello}, which starts at 1 and is never reused within a process.
      */
     record SessionId(long boot, long generation, long helloNumber) {}
 
     /**
-     * Requests a session. {@code epochEnds} has the mirror's applied events, {@code baseEnd} is the last one known to
-     * be committed, and {@code tail} has the ids of those after it.
+     * A mirror's request for a session. {@code epochEnds} describes its applied events, {@code baseEnd} is the last
+     * event that it knows to be committed, and {@code tail} has the ids of its later events.
      */
     record Hello(long epoch, SessionId session, EpochEndIndexes epochEnds, MessageId baseEnd, IdRangeSet tail)
             implements ToLeader {}
@@ -53,9 +53,9 @@ public sealed interface ReplicaMessage {
     record Adopt(long epoch, SessionId session, MessageId truncationPoint, MessageId committed) implements ToMirror {}
 
     /**
-     * Starts synchronising a mirror, which receives all events after {@code end} and reports its older ones in a Held.
+     * Starts resynchronising a mirror. It receives all events after {@code end}, and must report its older messages.
      *
-     * @param transientDuplicates the ids that are only known to the leader while it holds a transient duplicate
+     * @param transientDuplicates ids of duplicates of the leader's transient messages; not kept across a restart
      */
     record CutBegin(
             long epoch,
@@ -67,20 +67,20 @@ public sealed interface ReplicaMessage {
             IdRangeSet transientDuplicates)
             implements ToMirror {}
 
-    /** Starts a merge: the abandoned replica must report its ids up to {@code end} before it is cut. */
+    /** Starts a merge after an unclean promotion: the replica must report its message ids up to {@code end}. */
     record Survey(long epoch, SessionId session, MessageId end) implements ToMirror {}
 
     /** A batch of events in log order. An empty batch only carries the commit point. */
     record Events(long epoch, SessionId session, MessageId committed, List<ReplicaRecord.Event> events)
             implements ToMirror {}
 
-    /** Reports the mirror's live and known ids in a range. */
+    /** Reports the ids in a range that the mirror has queued ({@code live}), or queued or settled ({@code known}). */
     record Held(long epoch, SessionId session, MessageId from, MessageId to, IdRangeSet live, IdRangeSet known)
             implements ToLeader {}
 
     /**
-     * The response to a Held, which may cover only the first part of its range. {@code controlNumber} counts the
-     * session's Compared, Backfill and Drop messages.
+     * The leader's response to {@link Held}, which may cover only the first part of the reported range.
+     * {@code controlNumber} is a sequence number shared by the session's Compared, Backfill and Drop messages.
      */
     record Compared(
             long epoch,
@@ -105,12 +105,12 @@ public sealed interface ReplicaMessage {
     /** Instructs a merged replica to drop the messages that the leader lacks, once the merge is safely stored. */
     record Drop(long epoch, SessionId session, long controlNumber, IdRangeSet ids) implements ToMirror {}
 
-    /** Ends a session with too many unacked events. The mirror then has all that was sent, and requests a new one. */
+    /** Sent by the leader to end a session with too many unacked events. The mirror then requests a new session. */
     record Ended(long epoch, SessionId session) implements ToMirror {}
 
     /**
-     * Acknowledges the last event and the number of control messages that the mirror has received in this session, and
-     * has on disk. {@code durable} is ZERO until the start of the session is on disk.
+     * Acknowledges the last event, and the number of Compared, Backfill and Drop messages, that the mirror has received
+     * and has on disk. {@code durable} is ZERO until the record that starts the session is on disk.
      */
     record ReplicationAck(
             long epoch,

@@ -8,7 +8,7 @@ import java.util.List;
 public interface ReplicaOutput {
     /**
      * Appends a record to the journal, after all of this replica's earlier records. Must report the number of records
-     * on disk to {@link ReplicaState#markDurable}, and set the journal position of each live message. Not called for
+     * on disk to {@link ReplicaState#markDurable}, and set the journal position of each queued message. Not called for
      * non-durable queues or transient messages.
      */
     void append(ReplicaRecord record);

@@ -27,17 +27,17 @@ public sealed interface ReplicaRecord {
     record Queued(MessageId id, QueueEvent event) implements Event {}
 
     /**
-     * A purge of the queue. All lower ids become known, so that a merge cannot resurrect a purged message.
+     * A purge of the queue. All lower ids count as settled, so that a merge cannot resurrect a purged message.
      *
      * @param event the messages that were removed
      * @param excludedIds the messages that remain because they are out for delivery, which a mirror that lacks them
-     *     must still receive. In a cluster pair, this includes the ids that only the other cluster may have.
+     *     must still receive. With cross-cluster replication, also the ids that only the other cluster may have.
      */
     record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet excludedIds) implements Event {}
 
     /**
-     * Puts a message that a lossy promotion left behind back into its original position. If {@code isFromActive}, it
-     * comes from the active cluster instead, and is added even if it was settled locally.
+     * Puts a message that an unclean promotion left on another replica back into its original position. If
+     * {@code isFromActive}, it comes from the active cluster instead, and is added even if it was settled locally.
      */
     record Merged(MessageId id, MessageCopy copy, boolean isFromActive) implements Event {
         public Merged(MessageId id, MessageCopy copy) {
@@ -49,18 +49,18 @@ public sealed interface ReplicaRecord {
     record SettledElsewhere(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
-     * Marks the ids under which another replica has transient messages that the leader has under different ids. Not
-     * journalled, because a restart also loses the leader's messages, and the ids must then be unknown again.
+     * Records the ids under which another replica has duplicates of the leader's transient messages. Not journalled,
+     * because a restart loses the leader's messages, and the other replica's copies may then be merged.
      */
     record TransientDuplicates(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
-     * The first event after the lossy promotion that started {@code lossyEpoch}. From then on, the dedupe tables retain
-     * all entries with older ids, regardless of the floors.
+     * The first event after an out-of-sync replica became leader in {@code lossyEpoch}. Until {@link Thaw}, the
+     * deduplication entries of older epochs are retained, so that a later merge can detect duplicates.
      */
     record Freeze(MessageId id, long lossyEpoch) implements Event {}
 
-    /** Ends the freeze and clears the resent publishes, once every replica is in sync and none is abandoned. */
+    /** Ends a {@link Freeze} and clears the table of resent publishes, once every replica is merged and in sync. */
     record Thaw(MessageId id) implements Event {}
 
     /**
@@ -79,7 +79,7 @@ public sealed interface ReplicaRecord {
     /** Records that an accepted publish was resent, so another replica may have a duplicate of its message. */
     record Resent(MessageId id, PublishId publishId, MessageId acceptedId) implements Event {}
 
-    /** Closes a channel. If {@code isLost}, its node restarted, and other leaders may have its last publishes too. */
+    /** Records a channel close. {@code isLost} means that its node restarted, so publishes may have duplicates. */
     record ChannelClosed(MessageId id, ChannelKey channel, boolean isLost) implements Event {}
 
     /**
@@ -89,8 +89,8 @@ public sealed interface ReplicaRecord {
     record DeadLettersSettled(MessageId id, long source, MessageId floor, IdRangeSet deadLetters) implements Event {}
 
     /**
-     * The publish ids of the transient messages that the next event settles. No other record has them, and their
-     * origins may still resend them.
+     * The publish ids of the transient messages that the next event settles. They are needed to detect resends after a
+     * restart, and no other journal record has them.
      */
     record SettledTransients(List<Publish> publishes) implements Local {
         record Publish(PublishId publishId, MessageId id, boolean isResent) {}
@@ -103,8 +103,8 @@ public sealed interface ReplicaRecord {
     record Truncated(MessageId lastEvent) implements Local {}
 
     /**
-     * Records the start of a cut: the replica took over its leader's last event id, epoch ends and dedupe tables, and
-     * its tail became part of its base. Its messages are compared next.
+     * Records the start of a resynchronisation: the mirror copied the leader's log position and deduplication tables,
+     * and can no longer undo its own earlier events. Its messages are compared with the leader's next.
      */
     record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables) implements Local {}
 
@@ -112,7 +112,7 @@ public sealed interface ReplicaRecord {
      * The result of comparing a range of ids with the leader.
      *
      * @param idsToDrop the messages that this replica has and the leader does not
-     * @param known the ids in the range that are known to the leader, excluding the messages that this replica lacks
+     * @param known the ids in the range that the leader has queued or settled, except messages that this replica lacks
      */
     record Cut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) implements Local {}
 

@@ -235,7 +235,7 @@ public final class ReplicaRecordCodec {
     /** Decodes one record. Throws {@link CodecException} if the bytes are invalid. */
     public static ReplicaRecord decode(ByteBuffer buffer) {
         if (buffer.hasArray()) {
-            // Decode in place. Copying a large record could exhaust a heap that was reduced since it was written.
+            // Decode in place, since copying a large record could cause an OutOfMemoryError if -Xmx was lowered.
             RecordReader in =
                     new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
             buffer.position(buffer.limit());
@@ -409,7 +409,7 @@ public final class ReplicaRecordCodec {
                 id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, liveFlags, priority, deadline, null);
     }
 
-    /** Decodes the prefix whose length {@link #writeHead} returned: the type and the entry, without the message. */
+    /** Decodes a message's index entry from the start of its record. {@link #writeHead} returns that part's length. */
     public static LiveMessage decodeEntry(ByteBuffer metadata) {
         byte[] bytes = new byte[metadata.remaining()];
         metadata.get(bytes);

@@ -12,15 +12,14 @@ import java.util.function.Consumer;
  * Rebuilds a replica's state from its journal after a restart. Start with an empty state or a
  * {@link ReplicaCheckpoint}, apply each later record in append order, then call {@link #finish}.
  *
- * <p>A {@link ReplicaRecord.Truncated} undoes events that were uncommitted when it was written. An event therefore
- * stays in the tail, with its undo information, until a {@link ReplicaRecord.Committed} covers it. The tail holds no
- * message headers or bodies. Bound: the replica's tail before the restart, plus about
- * {@link ReplicaState#COMMIT_RECORD_INTERVAL} events.
+ * <p>A {@link ReplicaRecord.Truncated} undoes events that were uncommitted when it was written. Each event is therefore
+ * kept in memory, without its message, until a {@link ReplicaRecord.Committed} covers it. That affects the events that
+ * were uncommitted before the restart, plus about {@link ReplicaState#COMMIT_RECORD_INTERVAL} more.
  */
 public final class ReplicaRecovery {
     private static final Consumer<LiveMessage> NO_OP = entry -> {};
 
-    /** The longest tail that recovery could undo in format 1. */
+    /** Maximum number of uncommitted events to keep for undo when recovering records from journal format 1. */
     private static final int MAX_V1_TAIL_EVENTS = 1 << 17;
 
     private ReplicaRecovery() {}
@@ -59,7 +58,7 @@ public final class ReplicaRecovery {
         state.tail().getLast().stripMessage();
     }
 
-    /** Limits the tail after a format 1 record, since that format had no {@link ReplicaRecord.Committed}. */
+    /** Commits the oldest event if too many are uncommitted. Needed for journal format 1, which did not log commits. */
     public static void commitOldest(ReplicaState state) {
         if (state.tailSize() > MAX_V1_TAIL_EVENTS) {
             state.commit(state.tail().getFirst().event.id(), NO_OP, event -> {});
@@ -76,7 +75,7 @@ public final class ReplicaRecovery {
         }
     }
 
-    /** Salvages any unknown message from a record that cannot be applied because earlier records are lost. */
+    /** Salvages the message, if new, from a record that cannot be applied because earlier records are lost. */
     public static void salvage(ReplicaState state, ReplicaRecord record, long position) {
         MessageCopy copy = ReplicaRecordCodec.copyOf(record);
         if (copy != null) {
@@ -97,8 +96,8 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * Completes the recovery and commits the tail: a restarted replica is not in sync, so no leader will truncate it.
-     * Returns the checkpoint's unreadable messages, which become unknown so that another replica can resend them.
+     * Completes the recovery and commits all events: a restarted replica is out of sync, so no leader will undo them.
+     * Removes the unreadable messages, so that another replica can resend them, and returns their ids.
      */
     public static IdRangeSet finish(ReplicaState state) {
         state.commit(state.end(), NO_OP, event -> {});
@@ -112,7 +111,7 @@ public final class ReplicaRecovery {
             }
         });
         if (lastId[0].compareTo(state.end()) > 0) {
-            // The events after the lost checkpoint are gone. Raise the end, since comparisons only go that far.
+            // A checkpoint was lost. Advance the log end past the salvaged messages, or resynchronisation skips them.
             state.advanceEnd(lastId[0]);
         }
         live.removeAll(unreadableIds, NO_OP);

@@ -5,10 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's placement as its replicas need it, with the boots of all nodes. Nodes are identified by number.
+ * The replicas and leader of a queue, as the replication protocol sees them. Nodes are identified by number.
  *
  * @param leader the leader's node number, or {@link #NO_NODE}
- * @param lossyEpoch the epoch started by a lossy promotion, or 0 if there is none
+ * @param lossyEpoch the epoch in which an out-of-sync replica was promoted, or 0 if there is none
  */
 public record ReplicaSet(
         long incarnation,
@@ -61,7 +61,7 @@ public record ReplicaSet(
         return replicas.stream().anyMatch(Replica::isAbandoned);
     }
 
-    /** Returns whether every replica is in sync and none is abandoned. */
+    /** Returns whether every replica is in sync, and none has messages left to merge after an unclean promotion. */
     boolean isFullyInSync() {
         return replicas.stream().allMatch(replica -> replica.isInSync() && !replica.isAbandoned());
     }

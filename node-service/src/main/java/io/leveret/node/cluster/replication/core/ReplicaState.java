@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * message is settled only once.
  */
 public final class ReplicaState {
-    /** Events per journalled {@link ReplicaRecord.Committed}. Recovery keeps about this many in its tail. */
+    /** Number of events between {@link ReplicaRecord.Committed} records. Limits the undo state kept by recovery. */
     static final int COMMIT_RECORD_INTERVAL = 1024;
 
     private final QueueState queue = new QueueState();
@@ -80,7 +80,7 @@ public final class ReplicaState {
                 new DedupeTables());
     }
 
-    /** Used by {@link ReplicaCheckpoint}, which then adds the messages and the tail. */
+    /** Creates a state from a {@link ReplicaCheckpoint}, which then adds the messages and uncommitted events. */
     ReplicaState(
             boolean isDurable,
             ProtocolRules rules,
@@ -143,7 +143,7 @@ public final class ReplicaState {
         return dedupe;
     }
 
-    /** Returns how many messages this replica lacked at its last comparison. Later publishes are not counted. */
+    /** Returns how many messages this replica lacked when it was last compared with its leader. */
     public long missingCount() {
         return epochEnds.ids().minus(knownIds).size();
     }
@@ -179,7 +179,7 @@ public final class ReplicaState {
         return ids;
     }
 
-    /** Visits the tail's events after the given id, oldest first. */
+    /** Visits the uncommitted events after the given id, oldest first. */
     void forEachAfter(MessageId after, Consumer<Event> visitor) {
         for (TailEvent entry : tail) {
             if (entry.event.id().compareTo(after) > 0) {
@@ -188,7 +188,7 @@ public final class ReplicaState {
         }
     }
 
-    /** Journals a record just applied after {@code previousEnd}, unless it is not needed after a restart. */
+    /** Journals a just-applied record if recovery needs it. {@code previousEnd} is the last event before the record. */
     public void writeToJournal(ReplicaRecord record, MessageId previousEnd, ReplicaOutput output) {
         if (!isDurable || !JournalRecordFilter.shouldJournal(record)) {
             return;
@@ -344,8 +344,8 @@ public final class ReplicaState {
     }
 
     /**
-     * Returns the dedupe tables to send to a mirror that is being cut. The tail's removals are already applied, because
-     * the tail becomes base on that mirror, which therefore never processes its commit.
+     * Returns a copy of the deduplication tables for a mirror that is starting to resynchronise. Removals that wait for
+     * uncommitted events are applied to the copy, because that mirror never receives those events.
      */
     DedupeTables dedupeForCut() {
         DedupeTables copy = dedupe.copy();
@@ -414,16 +414,16 @@ public final class ReplicaState {
         }
     }
 
-    /** Moves the end forward to cover salvaged messages whose publish events were lost. */
+    /** Advances the end of the log to cover salvaged messages whose publish events were lost. */
     void advanceEnd(MessageId id) {
         epochEnds.set(id.epoch(), id.index());
         end = id;
         baseEnd = id;
     }
 
-    // ---- cut, compare, backfill
+    // ---- resynchronisation
 
-    /** Moves the whole tail into the base, and continues the log from the leader's end. */
+    /** Starts a resynchronisation: makes all local events permanent, and continues from the leader's log position. */
     void startCut(ReplicaRecord.CutBegun cut, Consumer<LiveMessage> onReleased) {
         for (TailEvent event : tail) {
             event.removed.forEach(onReleased);
@@ -439,7 +439,7 @@ public final class ReplicaState {
         lastMove = null;
     }
 
-    /** Applies the result of comparing a range of ids with the leader. For a plain drop, the range is empty. */
+    /** Applies the result of comparing an id range with the leader. The range is empty if messages are only dropped. */
     void applyCut(ReplicaRecord.Cut cut, Consumer<LiveMessage> onReleased) {
         live.removeAll(cut.idsToDrop(), onReleased);
         if (cut.from().compareTo(cut.to()) <= 0) {
@@ -450,7 +450,7 @@ public final class ReplicaState {
     }
 
     /**
-     * Adds a message that this replica lacked. If an event in the tail has already settled it, the message is attached
+     * Adds a message that this replica lacked. If an uncommitted event has already settled it, the message is attached
      * to that event, in case it is undone.
      *
      * @return false if the message is permanently settled and therefore not needed
@@ -469,17 +469,17 @@ public final class ReplicaState {
         return false;
     }
 
-    /** Returns the live ids in an inclusive range. */
+    /** Returns the ids of the queued messages in an inclusive range. */
     public IdRangeSet liveIds(MessageId from, MessageId to) {
         return live.ids(from, to);
     }
 
-    /** Returns the ids that are only known while this replica holds a transient duplicate of them. */
+    /** Returns the ids under which other replicas have duplicates of this replica's transient messages. */
     IdRangeSet transientDuplicates() {
         return transientDuplicates;
     }
 
-    /** Returns the ids in a range that a restart would lose: live transient messages and their duplicates. */
+    /** Returns the ids in a range that a restart would lose: queued transient messages and their duplicates. */
     IdRangeSet idsLostOnRestart(MessageId from, MessageId to) {
         IdRangeSet ids = transientDuplicates.within(from, to);
         if (live.persistentCount() < live.count()) {
@@ -494,7 +494,6 @@ public final class ReplicaState {
         return ids;
     }
 
-    /** Replaces the transient duplicates with those of the leader. */
     void setTransientDuplicates(IdRangeSet leaderIds) {
         transientDuplicates = leaderIds;
     }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Assigns publish ids to restored messages. A restore acts as a dead-letter source with an id that no queue can have,
- * and numbers its messages from 1. The dedupe tables thus record its progress, which is replicated and fsynced together
- * with the messages. Deterministic. Bound: one entry per restore into the queue since its last purge.
+ * Assigns publish ids to messages restored from a backup. Each restore poses as a dead-letter source queue with a
+ * reserved id, and numbers its messages from 1. Its progress is thus kept in the replicated, durable
+ * {@link DedupeTables}, as one entry that remains until the queue is purged. Deterministic.
  */
 public final class RestorePublishIds {
     /** Exclusive upper bound of restore ids. Queue incarnations never reach it. */
@@ -23,13 +23,13 @@ public final class RestorePublishIds {
         return new PublishId(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL, number);
     }
 
-    /** Returns the number of messages that the restore has enqueued, including those that have left since. */
+    /** Returns how many messages the backup restore has enqueued, including those that were consumed since. */
     public static long restoredCount(ReplicaState state, long restoreId) {
         DedupeChannel table = state.dedupe().channel(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL);
         return table == null ? 0 : table.highestNumber;
     }
 
-    /** Returns whether the queue has no message that is newer than the last message of a restore. */
+    /** Returns whether a backup was restored into the queue, and no newer message is queued behind it. */
     public static boolean endsWithRestore(ReplicaState state) {
         return sources(state).stream()
                 .map(source -> state.dedupe()

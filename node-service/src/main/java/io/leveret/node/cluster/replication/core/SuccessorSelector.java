@@ -3,8 +3,8 @@ package io.leveret.node.cluster.replication.core;
 import java.util.List;
 
 /**
- * Selects the next leader for a {@link PlannedMove}, and proposes it when the move is ready. The placement controller
- * names an in-sync replica; at shutdown, any will do. Deterministic; owned by the queue's executor.
+ * Selects the next leader for a {@link PlannedMove}, and proposes the change once the move is ready. It uses the
+ * requested replica or, at shutdown, any in-sync replica. Deterministic; owned by the queue's executor.
  */
 public final class SuccessorSelector {
     private final MetadataProposals proposals;
@@ -36,7 +36,7 @@ public final class SuccessorSelector {
         return isStopping;
     }
 
-    /** Called after each batch while a planned move is in progress. */
+    /** Advances the leadership move, and proposes the new leader once it is ready. Call after each batch. */
     public void advance(PlannedMove move, long nowNanos) {
         int successor = select(candidates(move));
         if (successor == ReplicaSet.NO_NODE) {

@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 public final class TailEvent {
     private static final byte[] EMPTY_BYTES = new byte[0];
 
-    /** During recovery, the event is stripped of its message's header and body. */
+    /** The uncommitted event. During recovery, its message's header and body are removed to save memory. */
     public ReplicaRecord.Event event;
     /** The messages that the event removed from the queue. Undoing it puts them back. */
     public List<LiveMessage> removed = List.of();
-    /** The ids that the event made known, excluding its own. */
+    /** The message ids that this event added to {@link ReplicaState#knownIds}, excluding the event's own id. */
     @Nullable
     IdRangeSet newlyKnownIds;
-    /** For a publish, the result of {@link DedupeTables#accept}. */
+    /** For a publish event, the channel's previous highest publish number, or -1 if the channel was new. */
     long previousHighest;
     /** The id that {@link DedupeTables#recordResent} replaced. Only valid if {@code hasResent} is set. */
     @Nullable
     MessageId previousResentId;
 
     boolean hasResent;
-    /** For a thaw, the state of the freeze that it ended. */
+    /** For a {@link ReplicaRecord.Thaw} event, the deduplication state that it cleared. */
     DedupeTables.@Nullable FreezeState freezeState;
-    /** For a merge, whether the message was added to the queue, and its publish id to the dedupe tables. */
+    /** For a {@link ReplicaRecord.Merged} event, whether it added its message to the queue. */
     public boolean isMessageAdded;
 
     boolean isPublishIdAdded;
@@ -49,9 +49,7 @@ public final class TailEvent {
         removed.add(entry);
     }
 
-    /**
-     * Attaches a message that was backfilled after this event settled it. Returns false if another event settled it.
-     */
+    /** Retains a late backfilled message for undo if this event settled it. Returns whether that is the case. */
     boolean attachBackfilled(LiveMessage entry) {
         if (newlyKnownIds == null || !newlyKnownIds.contains(entry.id())) {
             return false;

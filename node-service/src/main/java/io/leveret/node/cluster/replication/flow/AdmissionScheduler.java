@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the bytes that this node's leaders have accepted but a replica's node has not stored yet. Each node, including
- * this one, has one window for all queues. This bounds the links' send queues and the journal buffers at both ends.
+ * this one, has one flow-control window that all queues share. This bounds the links' send queues and the journal
+ * buffers at both ends.
  *
  * <p>Waiting queues are served by byte-based fair queueing, so a small publish overtakes a wide fanout of large ones. A
- * full window delays only the queues that need that node. Deterministic. Thread-safe. Bound: one request per queue.
+ * full window delays only the queues that need that node. At most one request waits per queue. Deterministic.
+ * Thread-safe.
  */
 public final class AdmissionScheduler {
     private static final Comparator<Request> ORDER = Comparator.<Request>comparingLong(request -> request.finishTime)
@@ -29,7 +31,7 @@ public final class AdmissionScheduler {
         private boolean isContended;
     }
 
-    /** A queue's request for capacity. Once granted, it holds its bytes in all its windows until {@link #finish}. */
+    /** A queue's request for flow-control capacity. Once granted, its bytes stay reserved until {@link #finish}. */
     public static final class Request {
         private final List<Window> windows;
         private final long bytes;
@@ -69,16 +71,16 @@ public final class AdmissionScheduler {
     }
 
     /**
-     * Returns the bytes charged for a message. They are capped, so that a very large message can pass, one at a time,
-     * and still leaves capacity for small ones.
+     * Returns the bytes to charge for a message. The charge is capped below the window size, so that very large
+     * messages can pass one at a time and still leave capacity for small ones.
      */
     public long cost(long messageBytes) {
         return Math.min(messageBytes, windowBytes * 3 / 4);
     }
 
     /**
-     * Acquires the bytes if they fit and no request is waiting for these windows. A queue must leave as much free as it
-     * already holds, so a queue with a stuck mirror uses about half of a window.
+     * Reserves the bytes in all windows if they fit and no request is waiting. A queue must leave as much free as it
+     * already holds ({@code heldBytes}), so a queue with a stuck mirror uses only about half of a window.
      */
     public synchronized boolean tryAcquire(List<Window> windows, long bytes, long heldBytes) {
         for (int i = 0; i < windows.size(); i++) {
@@ -91,7 +93,7 @@ public final class AdmissionScheduler {
         return true;
     }
 
-    /** Acquires the bytes even if they do not fit. Intended for the holder of a granted request. */
+    /** Reserves the bytes even if they exceed the windows. Meant for a caller whose request has been granted. */
     public synchronized void acquire(List<Window> windows, long bytes) {
         for (int i = 0; i < windows.size(); i++) {
             windows.get(i).usedBytes += bytes;
@@ -117,8 +119,8 @@ public final class AdmissionScheduler {
     }
 
     /**
-     * Queues a request for at most the {@link #cost} of the largest message. {@code onGranted} may run on any thread
-     * with the scheduler's lock held, so it must only hand off the request.
+     * Queues a request for {@code bytes}, which must not exceed the maximum {@link #cost}. {@code onGranted} may run on
+     * any thread with the scheduler's lock held, so it must only hand off the request.
      */
     public synchronized Request submit(List<Window> windows, long bytes, Consumer<Request> onGranted) {
         Request request = new Request(windows, bytes, virtualTime + bytes, nextSequence++, onGranted);
@@ -155,7 +157,7 @@ public final class AdmissionScheduler {
 
     private void dispatch() {
         for (Request next = nextGrantable(); next != null; next = nextGrantable()) {
-            // Advance as if all waiting queues had been served at the same rate.
+            // Fair queueing: advance the virtual clock as if all waiting queues had been served at the same rate.
             virtualTime += Math.max(1, next.bytes / waitingCount);
             remove(next);
             acquire(next.windows, next.bytes);
@@ -163,7 +165,7 @@ public final class AdmissionScheduler {
         }
     }
 
-    /** Returns the earliest request that fits, and marks the windows that block earlier ones as contended. */
+    /** Returns the first request that fits, or null. Marks the windows that block earlier requests as contended. */
     private @Nullable Request nextGrantable() {
         windowsByNode.values().forEach(window -> window.isContended = false);
         List<Request> heads = new ArrayList<>(waiting.size());

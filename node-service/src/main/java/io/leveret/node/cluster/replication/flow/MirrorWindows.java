@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the events that each mirror of one queue has been sent but has not stored. For mirrors that commits wait for,
- * the {@code AdmissionQueue} limits them. Other mirrors must not slow publishers down, so their session is closed when
- * they exceed their share in the {@link PeerBacklogTracker}. Owned by the queue's executor.
+ * Tracks the events that were sent to each mirror of one queue but are not stored yet. For in-sync mirrors, the
+ * {@code AdmissionQueue} limits this backlog. Other mirrors must not slow publishers down, so their session is closed
+ * when they exceed the limit set by {@link PeerBacklogTracker}. Owned by the queue's executor.
  */
 public final class MirrorWindows {
     private static final class Window {
@@ -47,8 +47,8 @@ public final class MirrorWindows {
     }
 
     /**
-     * Reserves capacity for events, or returns false if the window is full, after which the session gets no more.
-     * {@code isAdmitted} means that admission has already reserved capacity on the mirror's node.
+     * Adds a batch to the mirror's send window. Returns false if the window is full; nothing more is then sent in this
+     * session. {@code isAdmitted} means that {@link AdmissionScheduler} has already reserved capacity for it.
      */
     public boolean tryAdd(MirrorSession session, InFlightBatches.Batch batch, boolean isAdmitted) {
         Window window = windows.computeIfAbsent(session.node(), node -> new Window(peerBacklog.counter(node), session));
@@ -68,13 +68,13 @@ public final class MirrorWindows {
         return window == null ? 0 : window.inFlight.bytes();
     }
 
-    /** Returns whether the window has overflowed, so that nothing more is sent in this session. */
+    /** Returns whether the mirror's send window has overflowed, so that nothing more is sent in this session. */
     public boolean isFull(MirrorSession session) {
         Window window = windows.get(session.node());
         return window != null && window.session == session && window.isFull;
     }
 
-    /** Processes the acks of this batch. Returns the sessions that must be closed, reporting each only once. */
+    /** Applies the mirrors' acks, and returns the sessions whose send window overflowed since the last call. */
     public List<MirrorSession> pollFullSessions(LeaderCore core) {
         List<MirrorSession> fullSessions = List.of();
         for (Iterator<Window> iterator = windows.values().iterator(); iterator.hasNext(); ) {
@@ -94,8 +94,8 @@ public final class MirrorWindows {
     }
 
     /**
-     * Releases a mirror's window when its link closes, or when it starts a new session after receiving everything. A
-     * closed session counts until then, because its events still occupy the link.
+     * Releases a mirror's send window when its link closes or it starts a new session. The window of a closed session
+     * is kept until then, because its events may still be in flight on the link.
      */
     public void remove(int node) {
         Window window = windows.remove(node);

@@ -7,23 +7,23 @@ import java.util.function.LongSupplier;
 
 /**
  * Tracks, per peer node, the bytes of events that local leaders have sent and the peer has not stored yet. A mirror
- * that is catching up may hold no more than the space that remains free, which leaves capacity for the others: one slow
- * mirror gets half of the window, and two get a third each. Thread-safe.
+ * that is catching up may use no more of the peer's flow-control window than remains free: one slow mirror gets half of
+ * it, and two get a third each. Thread-safe.
  */
 public final class PeerBacklogTracker {
-    /** Half of the window is for in-sync mirrors, which the {@link AdmissionScheduler} limits separately. */
+    /** Flow-control window per peer. Half of it is for in-sync mirrors, limited by {@link AdmissionScheduler}. */
     private static final long WINDOW_BYTES = 2 * HeapBudget.REPLICATION_WINDOW.bytes();
 
-    /** Allowance of every mirror, as long as its node's backlog does not exceed {@link #MAX_BACKLOG_BYTES}. */
+    /** Unacked bytes that any mirror may have, unless its node's backlog exceeds {@link #MAX_BACKLOG_BYTES}. */
     private static final long MIN_MIRROR_BYTES = 128 << 10;
 
     private static final long MAX_BACKLOG_BYTES = WINDOW_BYTES * 3 / 2;
 
     private static final long BUSY_BYTES = 512 << 10;
-    /** Corresponds to 25 MB/s. */
+    /** Assumed speed of a peer's network and disk: 25 MB/s. */
     private static final long NANOS_PER_BYTE = 40;
 
-    /** Corresponds to 8 MB/s, for a disk that other leaders and clients also write to. */
+    /** Assumed speed of a slow disk that other leaders and clients also write to: 8 MB/s. */
     private static final long SLOW_NANOS_PER_BYTE = 125;
 
     private final ConcurrentHashMap<Integer, AtomicLong> backlogByNode = new ConcurrentHashMap<>();
@@ -46,7 +46,7 @@ public final class PeerBacklogTracker {
         }
     }
 
-    /** Returns whether a modest network and disk could still be busy with the node's data, which excuses its lag. */
+    /** Returns whether the node may still be storing data sent to it, in which case its lag is not a failure. */
     public boolean isBusy(int node) {
         Long deadline = busyUntil.get(node);
         return deadline != null && deadline - clock.getAsLong() > BUSY_BYTES * NANOS_PER_BYTE;

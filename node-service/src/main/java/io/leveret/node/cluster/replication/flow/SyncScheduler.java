@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * which is only granted while its link has spare credit. The replica that lacks the fewest messages goes first, so
  * queues synchronise one after another and a long backlog does not delay short ones.
  *
- * <p>Thread-safe. Bound: {@link #MAX_READS} reads totalling {@link #MAX_BYTES}, or a single larger message.
+ * <p>Allows {@link #MAX_READS} reads totalling {@link #MAX_BYTES}, or one larger message, at a time. Thread-safe.
  */
 public final class SyncScheduler {
-    /** Priority of a merge. Merges go first and ignore alarms, because their messages exist nowhere else. */
+    /** Priority of reads for a merge. They go first and ignore alarms, since no other replica has their messages. */
     public static final long MERGE_PRIORITY = -1;
 
     static final int MAX_READS = 8;
@@ -45,7 +45,7 @@ public final class SyncScheduler {
             return request.bytes();
         }
 
-        /** Must be called exactly once. */
+        /** Releases the permit's memory, so that further reads can start. Must be called exactly once. */
         public void release() {
             synchronized (SyncScheduler.this) {
                 activeReads--;
@@ -112,7 +112,7 @@ public final class SyncScheduler {
         return best;
     }
 
-    /** Requests on a closed link are also granted, so that their owners notice that the session has ended. */
+    /** Returns whether the read may start. True for a closed link, so that the requester notices the disconnect. */
     private boolean isReady(Request request) {
         return !request.link().isOpen()
                 || (request.link().isWritable(TrafficClass.BACKFILL)

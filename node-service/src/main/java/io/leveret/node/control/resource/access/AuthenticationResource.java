@@ -68,12 +68,12 @@ public final class AuthenticationResource {
         Predicate<ChainLink> backendFilter = switch (method) {
             case "password" -> link -> true;
             case "token" -> ChainLink::usesTokens;
-            // An older admin passes on only the user name, which would be taken for the internal user.
+            // Older admin servers identify users by name alone, so they may only log in internal users.
             default -> ChainLink.INTERNAL::equals;
         };
         Attempt attempt = toAttempt(credentials);
         Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, backendFilter));
-        // With "by", the operator is only checking a password, which does not count as a login attempt.
+        // The "by" parameter marks a password check by an operator, which is not counted as a login attempt.
         if (!request.query().containsKey("by")) {
             String user = login == null ? attempt.user() : login.user().value();
             authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.address(), user, login != null);
@@ -81,7 +81,7 @@ public final class AuthenticationResource {
         return loginResponse(login, credentials.password());
     }
 
-    /** Renews a session, which stays valid until its token expires or its backend rejects the password. */
+    /** Renews an external user's session, unless the token has expired or the auth backend now rejects the password. */
     private HandlerResponse renew(Ticket ticket, InetAddress peerAddress) {
         Login login = ticket.login();
         String password = ticket.password();
@@ -89,7 +89,7 @@ public final class AuthenticationResource {
         if (password == null && !isValidToken) {
             throw ControlApiException.loginFailed();
         }
-        // Other nodes may have this backend during a reconfiguration, so neither renew nor end the session.
+        // The user's auth backend may be configured only on other nodes for now, so report an outage, not a logout.
         if (!authenticator().chain().contains(login.link())) {
             throw new BackendUnavailableException(
                     login.link().toString(),
@@ -135,7 +135,7 @@ public final class AuthenticationResource {
                 permissions.accessibleVhosts(image.vhosts().keySet()).stream()
                         .map(VhostName::value)
                         .toList(),
-                // Hashed again, so that it reveals nothing about the password hash.
+                // Fingerprint of the credentials and tags, hashed again so that it does not expose the password hash.
                 PasswordHash.of(password + "\n" + String.join("\n", tags), new byte[SALT_BYTES]),
                 login.isInternal()
                         ? null
@@ -156,7 +156,7 @@ public final class AuthenticationResource {
     }
 
     private static InetAddress parseAddress(String host) {
-        // Accept only literal addresses. A DNS lookup would be slow, and the name's owner could forge the result.
+        // Accept only IP literals. A DNS lookup would be slow, and whoever owns the domain controls the result.
         if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
             throw ControlApiException.badRequest("peer_host is not an IP address: " + host);
         }

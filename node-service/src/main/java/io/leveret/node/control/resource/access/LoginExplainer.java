@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@code explain_login}. Blocks while the backends are queried. */
+/** Implements {@code explain_login}, which shows how each auth backend handles a login. Blocks on the backends. */
 record LoginExplainer(ControlContext context, Map<String, String> query) {
     private static final String ALLOWED = "allowed";
     private static final String REFUSED = "refused";
@@ -52,7 +52,7 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
         for (AccessCheck check : accessChecks(login)) {
             Access result = explainAccess(login, check);
             results.add(result);
-            // Stop early: during an outage, each further check would wait for a timeout.
+            // Stop once the vhost is refused, or if the backend is down and each further check would time out.
             if (result.outcome().equals(UNAVAILABLE)
                     || (query.containsKey("vhost")
                             && check.kind() == AccessCheck.Kind.VHOST

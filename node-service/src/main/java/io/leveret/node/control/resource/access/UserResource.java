@@ -100,7 +100,7 @@ public final class UserResource {
         return resources.submitAndRespond(request, new DefinitionChange.PutUser(user));
     }
 
-    /** Parses a user from a request or a definitions file. The algorithm applies only to a given password hash. */
+    /** Parses a user from JSON. {@code hashAlgorithm} describes password_hash; a plain password gets SHA-256. */
     public static UserDefinition parseUser(UserName name, JsonNode body, String hashAlgorithm, Randomness random) {
         boolean hasHash = body.path("password_hash").isString();
         boolean hasPassword = body.path("password").isString();

@@ -30,7 +30,7 @@ public final class BridgeResource {
 
     private Collection<BridgeSummary> clusterSummaries() {
         BridgeManager bridges = resources.context().bridges();
-        // Skip the other nodes if there are no bridges, so that an unresponsive node cannot delay the overview.
+        // Query other nodes only if a shovel or link is defined, so that a hung node cannot delay the overview.
         List<BridgeSummary> summaries = new ArrayList<>(
                 bridges.hasPlannedBridges()
                         ? resources.cluster().collectAll(bridges.summaries(), "/node/bridges", BridgeSummary.class)

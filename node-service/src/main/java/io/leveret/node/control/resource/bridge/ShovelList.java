@@ -42,7 +42,7 @@ public final class ShovelList {
         }
     }
 
-    /** Returns the shovels running on this node, and its static shovels. */
+    /** Returns the shovels running on this node, followed by the static shovels in this node's configuration. */
     List<ShovelView> localShovels() {
         ControlContext context = resources.context();
         String self = context.store().localNode().value();
@@ -51,7 +51,7 @@ public final class ShovelList {
                 .map(bridge -> new ShovelReport((ShovelDefinition) bridge.plan(), bridge.progress())
                         .view(self, bridge.atMillis()))
                 .toList();
-        // A static shovel that runs on this node is listed twice; the first entry wins.
+        // A running static shovel appears in both lists. The merge in list() keeps the first (running) entry.
         return Stream.concat(
                         running.stream(),
                         context.staticShovels().stream().map(shovel -> ShovelReport.idleView(shovel, self)))

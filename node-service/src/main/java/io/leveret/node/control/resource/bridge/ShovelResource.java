@@ -13,7 +13,7 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 
-/** Routes for shovel status. A dynamic shovel is defined by a parameter of the component {@code shovel}. */
+/** Routes that list and restart shovels. Dynamic shovels are defined through the routes for runtime parameters. */
 public final class ShovelResource {
     private final ResourceContext resources;
     private final ShovelList shovels;

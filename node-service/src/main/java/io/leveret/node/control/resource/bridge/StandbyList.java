@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists the vhosts that are replicated between two clusters, with the link status that the nodes report. */
+/** Lists the vhosts that are replicated between an active and a passive cluster, with their replication status. */
 record StandbyList(ResourceContext resources) {
-    /** The number of messages that a vhost's replication link has set aside on one node. */
+    /** The number of messages on one node that cross-cluster replication has set aside for manual recovery. */
     record SetAsideCount(String vhost, long messages) {}
 
     List<SetAsideCount> localSetAsideCounts() {
@@ -60,7 +60,7 @@ record StandbyList(ResourceContext resources) {
                 .orElse(view);
     }
 
-    /** Like {@link #list}, but adds the followers of each vhost that is not passive. */
+    /** Like {@link #list}, but for each non-passive vhost also reports the remote clusters that replicate it. */
     List<StandbyView> listWithFollowers(Predicate<VhostName> filter) {
         List<StandbyView> vhosts = list(filter);
         if (vhosts.stream().allMatch(view -> view.link() != null)) {
@@ -77,7 +77,7 @@ record StandbyList(ResourceContext resources) {
                 .toList();
     }
 
-    /** Presents replication links as shovels, as in release 0.3.0, because scripts read the lag from there. */
+    /** Presents cross-cluster replication links as shovels, for scripts from release 0.3.0 that read their lag. */
     List<ShovelView> asShovels(Predicate<VhostName> filter) {
         return list(filter).stream()
                 .flatMap(view -> Stream.ofNullable(view.link()).map(link -> toShovelView(view, link)))

@@ -86,7 +86,7 @@ public final class StandbyResource {
         return json.values().stream().map(JsonNode::asString).toList();
     }
 
-    /** Promotes the vhost, and responds with its previous status, whose lag indicates what may be missing. */
+    /** Makes a passive vhost active. Responds with its prior status, whose replication lag shows the possible loss. */
     public HandlerResponse promote(ControlRequest request) {
         resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();

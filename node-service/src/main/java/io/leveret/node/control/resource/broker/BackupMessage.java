@@ -29,7 +29,7 @@ record BackupMessage(
     /** The offset of a part within the body, and the total body size, both in bytes. */
     record Part(int offset, int size) {}
 
-    /** Encodes at most {@code maxBytes} bytes of the body. The offset is ignored if the whole body fits. */
+    /** Encodes a message with up to {@code maxBytes} of its body, from {@code offset} if the whole body is larger. */
     static BackupMessage of(Message message, @Nullable Long due, int offset, int maxBytes) {
         Base64.Encoder base64 = Base64.getEncoder();
         byte[] bytes = message.body();

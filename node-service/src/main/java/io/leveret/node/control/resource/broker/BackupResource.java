@@ -31,11 +31,11 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Routes that read a queue's messages page by page, and restore such pages. Operator only. */
+/** Routes that back up a queue's messages page by page, and restore them. Only the operator's CLI may call them. */
 public final class BackupResource {
-    /** Bodies larger than this are read in parts. */
+    /** Message bodies larger than this are split into parts of this size, which are read in separate requests. */
     private static final int PART_BYTES = 16 << 20;
-    /** Body limit for callers that cannot use parts, and so restore in one request of at most 64 MiB of Base64. */
+    /** Maximum message size for older callers that cannot split bodies. Its Base64 must fit in a 64 MiB request. */
     private static final int MAX_UNSPLIT_BODY_BYTES = 32 << 20;
 
     private static final int GONE = 410;
@@ -53,7 +53,7 @@ public final class BackupResource {
                 .add("POST", "backup/{vhost}/{queue}/write", this::write);
     }
 
-    /** @param next the body of the request for the next page; null after the last */
+    /** A page of messages. {@code next} is the cursor with which to request the next page, or null after the last. */
     record Page(List<BackupMessage> messages, QueuePage.@Nullable Cursor next) {}
 
     private QueuePlacement requirePlacement(ControlRequest request) {
@@ -81,12 +81,12 @@ public final class BackupResource {
         }
     }
 
-    /** Uses 410 rather than 404, which is what a node without backup support returns. */
+    /** Creates the error for a missing queue: 410, because 404 is what a node without backup support returns. */
     private static ControlApiException queueGone() {
         return new ControlApiException(GONE, "gone", "the queue no longer exists");
     }
 
-    /** Forwards {@code action} (last path segment and query) to the leader. Returns null if this node leads. */
+    /** Forwards the request to the queue's leader, with {@code action} ending the URL. Null if this node leads. */
     private @Nullable HandlerResponse forwardToLeader(
             ControlRequest request, QueuePlacement queue, String action, byte[] body) {
         NodeName leader = queue.leader();
@@ -99,7 +99,7 @@ public final class BackupResource {
             return null;
         }
         HandlerResponse response = resources.cluster().forward(leader, "POST", path, body);
-        // Reword the error, or leveretctl would attribute it to the node it called and give up.
+        // Reword the leader's "broker stopped" error, or leveretctl would assume this node is stopped and give up.
         if (response.body() instanceof JsonNode json
                 && json.path("reason").asString("").equals(ResourceContext.BROKER_STOPPED)) {
             throw ControlApiException.unavailable(
@@ -143,8 +143,8 @@ public final class BackupResource {
     }
 
     /**
-     * Reads a page. A leader change is retryable if the leader of a new queue is not open yet, or for the first page,
-     * which any leader can serve.
+     * Reads a page of messages. A "leader changed" error becomes a retryable 503 if the cursor's leader is still
+     * starting, as for a new queue, or if this is the first page, which any leader can serve.
      */
     private static QueuePage readPage(ControlContext context, QueuePlacement queue, QueuePage.Cursor cursor) {
         return Await.result(context.replicas().readPage(cursor).exceptionally(failure -> {
@@ -169,7 +169,7 @@ public final class BackupResource {
         return BackupMessage.of(message, due, 0, MAX_UNSPLIT_BODY_BYTES);
     }
 
-    /** See {@link RestorePage}. A part of a large message must be the only message in its request. */
+    /** JSON form of a {@link RestorePage}. A request with part of a large message must contain no other message. */
     record RestoreRequest(
             long restore, long first, @Nullable List<BackupMessage> messages) {}
 
@@ -219,7 +219,7 @@ public final class BackupResource {
         return path;
     }
 
-    /** Publishes the messages, subject to the queue's limits. Used for restores by leveretctl 0.3.0. */
+    /** Restores messages by publishing them, so the queue's limits apply. Kept for leveretctl 0.3.0. */
     private HandlerResponse write(ControlRequest request) {
         QueueName name = requirePlacement(request).queue();
         ControlContext context = resources.context();
@@ -243,7 +243,7 @@ public final class BackupResource {
                     "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
         }
         if (!queue.equals(context.queues().find(name))) {
-            throw queueGone(); // a deleted queue confirms everything
+            throw queueGone(); // a deleted queue confirms publishes without storing them
         }
         return HandlerResponse.noContent();
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles a large body that a restore sends in parts. An out-of-order part is ignored; the sender then sees that
- * the message was not restored, and resends it. Thread-safe. Bound: one body, released when idle.
+ * Reassembles a large message body that a backup restore sends in parts. An out-of-order part is ignored; the sender
+ * then sees that the message was not restored, and resends it. Holds at most one body at a time, and discards it after
+ * an idle timeout. Thread-safe.
  */
 final class BodyAssembler {
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -65,7 +66,7 @@ final class BodyAssembler {
         }
     }
 
-    /** Releases the buffer, unless another part has arrived since the given one. */
+    /** Releases the body buffer and its memory quota, unless another part has arrived since part {@code lastPart}. */
     private synchronized void releaseIfIdle(long lastPart) {
         if (partCount == lastPart) {
             currentKey = null;

@@ -54,7 +54,7 @@ public final class ConnectionResource {
                 .add("DELETE", "node/connections/{connection}", this::closeLocal);
     }
 
-    /** Lists without samples first, because the size of the list determines whether samples can be included. */
+    /** Lists objects with their metric history, unless a first pass without history finds too many objects. */
     private static <T> List<T> listWithSamples(ControlRequest request, Function<Selection, List<T>> lister) {
         List<T> unsampled = lister.apply(Selection.ALL);
         Selection selection = Selection.ALL.withSamples(request, unsampled.size());
@@ -88,7 +88,7 @@ public final class ConnectionResource {
     private HandlerResponse close(ControlRequest request) {
         ConnectionView connection = requireConnection(request);
         if (connection.state().equals(CLOSING)) {
-            // The client has already received the reason.
+            // Already closing: the client has been sent a close reason, so there is nothing left to close.
             throw ControlApiException.notFound();
         }
         String reason = request.headers().getOrDefault("x-reason", DEFAULT_REASON);

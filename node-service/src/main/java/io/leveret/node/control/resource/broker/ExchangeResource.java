@@ -112,7 +112,7 @@ public final class ExchangeResource {
                 .toList());
     }
 
-    /** Returns the delay queue lengths of these exchanges, omitting any that the leader does not report. */
+    /** Returns the number of messages waiting in each delayed-message exchange's internal queue, where known. */
     private Map<QueueName, Long> delayQueueLengths(ControlRequest request, List<ExchangeDefinition> exchanges) {
         Map<String, List<String>> names = exchanges.stream()
                 .filter(DelayQueue::isNeededBy)
@@ -352,7 +352,7 @@ public final class ExchangeResource {
                 kind == Kind.QUEUE
                         ? vhost.bindQueue(destination, source, key, arguments, NO_OWNER)
                         : vhost.bindExchange(destination, source, key, arguments));
-        // Form encoding, as in RabbitMQ: a space becomes a plus.
+        // RabbitMQ form-encodes the Location header, so a space becomes "+" rather than "%20".
         String location = URLEncoder.encode(destination, StandardCharsets.UTF_8) + "/"
                 + URLEncoder.encode(BindingView.propertiesKey(key, arguments), StandardCharsets.UTF_8)
                         .replace("%7E", "~");

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a few messages from a queue, one at a time, and settles them. Owned by the executor. Bound: stops when the
- * {@link ResponseBudget} rejects the next message, which is returned to its position in the queue.
+ * Gets a few messages from a queue for the HTTP API, one at a time, and then acks, rejects or requeues them. Stops when
+ * the {@link ResponseBudget} is exhausted, and puts back the message that did not fit. Confined to its executor.
  */
 final class MessageFetcher implements Subscriber {
     private final SerialExecutor executor;
@@ -31,7 +31,7 @@ final class MessageFetcher implements Subscriber {
     private @Nullable Fetched lastDelivered;
     private BiConsumer<Message, Boolean> traceListener = (message, isRedelivered) -> {};
 
-    /** @param maxPayloadBytes number of bytes to keep of each payload */
+    /** @param maxPayloadBytes the size to which each message's payload is truncated */
     MessageFetcher(SerialExecutor executor, QueueHandle queue, int maxPayloadBytes, ResponseBudget budget) {
         this.executor = executor;
         this.queue = queue;
@@ -39,12 +39,12 @@ final class MessageFetcher implements Subscriber {
         this.budget = budget;
     }
 
-    /** Sets the listener for each untruncated message and its redelivered flag. Call before {@link #fetch}. */
+    /** Sets a callback that gets each untruncated message and its redelivered flag. Call before {@link #fetch}. */
     void setTraceListener(BiConsumer<Message, Boolean> listener) {
         traceListener = listener;
     }
 
-    /** Limits the size of the response. Called on the executor. */
+    /** Limits the total size of the fetched messages. Called on the fetcher's executor. */
     @FunctionalInterface
     interface ResponseBudget {
         /** Reserves space for one more message, given the size of its header and truncated payload. */
@@ -71,7 +71,7 @@ final class MessageFetcher implements Subscriber {
         }
     }
 
-    /** Fetches up to {@code count} messages within the budget. The stage fails if not even the first one fits. */
+    /** Fetches up to {@code count} messages. Fails if the {@link ResponseBudget} rejects even the first message. */
     CompletionStage<List<Fetched>> fetch(int count, Settlement settlement) {
         SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
         queue.subscribe(this, options)

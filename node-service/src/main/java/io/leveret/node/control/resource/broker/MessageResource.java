@@ -44,9 +44,9 @@ public final class MessageResource {
     private static final String NO_OWNER = "";
     private static final String ALIVENESS_QUEUE = "aliveness-test";
     private static final int MAX_COUNT = 10_000;
-    /** The properties must fit into one content header frame of at most 128 KiB, which has 20 bytes of overhead. */
+    /** Maximum size of a message's properties: a 128 KiB content header frame, less 20 bytes of overhead. */
     private static final int MAX_HEADER_BYTES = (128 << 10) - 20;
-    /** Maximum total size of the messages in a response, including headers. Fewer are returned if necessary. */
+    /** Maximum total size of the messages in a response, including headers. May reduce the requested count. */
     static final int MAX_RESPONSE_BYTES = 16 << 20;
 
     private static final long MAX_FETCH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -70,7 +70,7 @@ public final class MessageResource {
     private HandlerResponse publish(ControlRequest request) {
         ExchangeName exchange = ExchangeResource.name(request);
         PermissionChecker permissions = resources.permissions(request);
-        permissions.checkPublish(exchange); // before the body is parsed
+        permissions.checkPublish(exchange); // check access before parsing the body
         String routingKey = request.requiredField("routing_key").asString("");
         if (!ShortString.fits(routingKey)) {
             throw ControlApiException.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
@@ -110,7 +110,7 @@ public final class MessageResource {
         return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
     }
 
-    /** Rejects the request if publishers are blocked, because waiting would tie up a thread and the body. */
+    /** Rejects the request if publishers are blocked. Waiting would tie up an HTTP thread and the message's memory. */
     static void refuseIfBlocked(PublishPath path) {
         String reason = path.blockedReason();
         if (reason != null) {
@@ -181,8 +181,8 @@ public final class MessageResource {
     }
 
     /**
-     * Limits a response by size and time. The first message is exempt, or it could never be fetched, but it still needs
-     * a memory reservation.
+     * Limits a response by size and time. The first message is exempt from both limits, so that a large message can
+     * always be fetched, but it still counts against the memory quota for HTTP requests.
      */
     private static final class SizeAndTimeBudget implements MessageFetcher.ResponseBudget {
         private final RequestMemory memory;

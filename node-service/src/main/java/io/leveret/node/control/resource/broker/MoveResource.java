@@ -94,7 +94,7 @@ public final class MoveResource {
                 forwarder.requireLeader(queue), request, path, () -> startLocally(queue, spec, author));
     }
 
-    /** Returns the calling user. A forwarded request is sent as the operator, with the user in the query string. */
+    /** Returns the user who requested the move. If another node forwarded the request, that is in the query string. */
     private @Nullable Login author(ControlRequest request) {
         String encoded = request.query().get(AUTHOR);
         return request.login() != null || encoded == null
@@ -117,7 +117,7 @@ public final class MoveResource {
         } catch (AccessRefusedException e) {
             return e.getMessage();
         } catch (AuthorizationPendingException e) {
-            return null; // recently allowed, and a later round will get the result
+            return null; // allowed recently; the next periodic check will see the auth backend's response
         }
     }
 
@@ -178,7 +178,7 @@ public final class MoveResource {
         }
     }
 
-    /** Lists the queue's moves, newest first. Queries every node, because a move does not follow the leader. */
+    /** Lists moves of messages out of the queue, newest first. Queries all nodes, as the leader may have changed. */
     private List<MoveView> listMoves(ControlRequest request, RequestForwarder forwarder) {
         QueueName name = forwarder.requireQueue(readableQueue(request)).queue();
         List<MoveView> moves = resources

@@ -56,7 +56,7 @@ public final class OverviewResource {
                 .add("GET", "nodes/{node}", this::node);
     }
 
-    /** Returns cluster-wide totals to users tagged monitoring or administrator, and to others those of their vhosts. */
+    /** Returns the overview. Totals cover all vhosts for monitoring users and administrators, else the user's own. */
     private HandlerResponse overview(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -85,8 +85,8 @@ public final class OverviewResource {
     }
 
     /**
-     * Narrows the selection to the user's vhosts. Samples are computed per queue, so they are omitted for the UI's
-     * periodic refresh if there are too many queues.
+     * Restricts a statistics query to the user's vhosts. Metric history is computed per queue, so it is omitted from
+     * the UI's periodic refresh if there are too many queues.
      */
     private static Selection selectVhosts(
             Selection base, List<VhostName> vhosts, ClusterImage image, ControlRequest request) {

@@ -23,15 +23,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the scopes to store with an external user's parameter, because the backend cannot be queried later: those of
- * the login, plus the backend's decisions for the resources that the parameter names. May block.
+ * Captures an external user's permissions as scopes to store with a shovel or other runtime parameter, because the auth
+ * backend cannot be queried for that user later. Combines the login's own scopes with the backend's decisions for each
+ * resource that the parameter names. May block.
  */
 final class ParameterGrant {
     private static final Glob SERVER_NAMED_QUEUES = new Glob(List.of("amq.gen-", ""));
     private static final String SAMPLE_GENERATED_NAME = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
-    /** Access to this routing key is taken as access to all keys. */
+    /** A user who has topic permission for this routing key is assumed to have it for all routing keys. */
     private static final String ALL_KEYS = "#";
-    /** Limit per kind of name, because each name costs several backend requests. */
+    /** Maximum number each of queues, exchanges and routing keys to check. Each costs several backend requests. */
     private static final int MAX_NAMES = 20;
 
     private final PermissionChecker permissions;
@@ -45,7 +46,7 @@ final class ParameterGrant {
         this.permissions = permissions;
     }
 
-    /** @param parameter must already be validated */
+    /** Returns the scopes that the user's {@code permissions} grant for a parameter, which must already be valid. */
     static List<String> scopes(ParameterDefinition parameter, PermissionChecker permissions) {
         ParameterGrant grant = new ParameterGrant(permissions);
         grant.collectNames("", parameter.value());
@@ -66,7 +67,7 @@ final class ParameterGrant {
         return vhosts;
     }
 
-    /** Recursively collects the names under keys such as {@code src-queue} and {@code dest-exchange-key}. */
+    /** Collects queue names, exchange names and routing keys from fields such as {@code src-queue}, recursively. */
     private void collectNames(String key, Object value) {
         if (value instanceof Map<?, ?> map) {
             map.forEach((field, child) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(child, 0)));

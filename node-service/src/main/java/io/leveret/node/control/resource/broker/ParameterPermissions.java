@@ -18,11 +18,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may change a parameter, and whose permissions it runs with. The admin has already checked the policymaker
- * tag and access to the vhost. Deterministic.
+ * Decides who may change a runtime parameter, such as a shovel, and whose permissions it runs with. The admin server
+ * has already checked the user's policymaker tag and access to the vhost. Deterministic.
  */
 final class ParameterPermissions {
-    /** Administrator-only globals: the cluster name, as on its own route, and the id that tools identify it by. */
+    /** Global parameters that only administrators may change: the cluster name, and the cluster id that tools use. */
     private static final Set<String> ADMIN_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
@@ -48,10 +48,10 @@ final class ParameterPermissions {
     }
 
     /**
-     * Authorises a change and returns the parameter to store. {@code requested} must be valid, with the caller as its
-     * creator. Pausing or resuming a shovel, or resubmitting the same value, keeps the original author, so the
-     * parameter does not gain the caller's permissions. However, by resubmitting, the operator takes it over and an
-     * external author renews its grant.
+     * Authorises a change to a parameter and returns the version to store. {@code requested} must be valid, with the
+     * caller as its creator. Pausing or resuming a shovel, or resubmitting the same value, keeps the original creator,
+     * so that the parameter does not gain the caller's permissions. As exceptions, resubmitting from the CLI takes
+     * ownership, and resubmitting by an external creator refreshes that user's stored permissions.
      */
     ParameterDefinition authorizeUpdate(ParameterDefinition requested, @Nullable ParameterDefinition current) {
         checkChange(current);
@@ -87,8 +87,8 @@ final class ParameterPermissions {
     }
 
     /**
-     * Returns why the author may not use this parameter, or null. For an upstream only the vhosts are checked: policies
-     * select its exchanges and queues, so each link checks those at run time.
+     * Returns why the parameter's creator lacks permission for it, or null. For a federation upstream only vhost access
+     * is checked, because policies select the exchanges and queues, which each link checks at run time.
      */
     private @Nullable String permissionError(ParameterDefinition parameter) {
         if (parameter.component().equals(ShovelReader.COMPONENT)) {

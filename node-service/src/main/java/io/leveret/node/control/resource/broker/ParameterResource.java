@@ -144,7 +144,7 @@ public final class ParameterResource {
         }
     }
 
-    /** Validates a parameter of a known component and returns its definition. A null creator means the operator. */
+    /** Validates a runtime parameter and returns its definition. {@code creator} is null if it is set from the CLI. */
     public static ParameterDefinition parse(
             VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {
@@ -168,7 +168,7 @@ public final class ParameterResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        // Compatibility: release 0.3.0 promoted a vhost by deleting this shovel.
+        // For compatibility with release 0.3.0, deleting the replication shovel promotes a passive vhost to active.
         if (request.pathParam("component").equals(ShovelReader.COMPONENT)
                 && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
                 && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyEffects {
     private static final int MAX_LISTED_QUEUES = 100;
 
-    /** Above this queue count, cached statistics are used, because the form requests previews as the user types. */
+    /** Above this many queues, cached statistics are used, because the UI requests previews as the user types. */
     private static final int MAX_QUEUES_FOR_LIVE_STATS = 5_000;
 
     private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
@@ -87,7 +87,7 @@ final class PolicyEffects {
 
     private record Change(QueueCondition current, QueueCondition next) {}
 
-    /** @param usage the usage of the policy being changed */
+    /** Previews a policy change from the cluster metadata before and after it. {@code usage} describes that policy. */
     static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
         VhostName vhost = new VhostName(usage.vhost());
         SafetyAnalysis current = new SafetyAnalysis(before);
@@ -114,7 +114,7 @@ final class PolicyEffects {
         return effects.preview(usage);
     }
 
-    /** @param knownSize the queue's size; null if the leader did not respond, in which case the worst is assumed */
+    /** Counts the effects on one queue. If {@code knownSize} is null (no response), assumes the queue is huge. */
     private void add(Change change, @Nullable QueueSize knownSize) {
         QueueSize size = knownSize == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : knownSize;
         PolicyImpact impact = PolicyImpact.of(

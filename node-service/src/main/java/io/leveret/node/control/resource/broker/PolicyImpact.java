@@ -7,8 +7,8 @@ import io.leveret.node.broker.queue.QueueSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects the harmful effects that a new effective policy may have on one queue. It compares the settings that the
- * leader would use, so the queue's arguments are taken into account. Deterministic.
+ * Detects the harmful effects that a policy change may have on one queue. Compares the queue's effective settings,
+ * which combine the policy with the queue's own arguments. Deterministic.
  */
 record PolicyImpact(
         QueueSettings oldSettings,
@@ -24,7 +24,7 @@ record PolicyImpact(
                 newPolicy.mirroring());
     }
 
-    /** Whether a lowered limit may remove messages from a queue of the given size. */
+    /** Whether the new policy lowers a TTL or limit so that a queue of the given size may lose messages. */
     boolean mayDropMessages(long messages, long bytes) {
         return messages > 0
                 && (expiresSooner()
@@ -50,7 +50,7 @@ record PolicyImpact(
                 || (oldSettings.isAtLeastOnce() && !newSettings.isAtLeastOnce());
     }
 
-    /** Whether mirroring guarantees are relaxed. Disabling mirroring is reported as dropped mirrors instead. */
+    /** Whether the new policy keeps mirroring but lowers the in-sync minimum or allows unsynchronised promotion. */
     boolean weakensMirroring() {
         return oldMirroring != null
                 && newMirroring != null

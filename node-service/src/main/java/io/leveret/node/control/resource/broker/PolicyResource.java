@@ -70,7 +70,7 @@ public final class PolicyResource {
                 .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
     }
 
-    /** Returns the view used in exports, which has no diagnostics. */
+    /** Returns a policy's JSON form for a definitions export, without the error field that the API adds. */
     public static PolicyView view(PolicyDefinition policy) {
         return view(policy, null);
     }
@@ -220,7 +220,7 @@ public final class PolicyResource {
         return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
     }
 
-    /** Computes a policy's usage. Operator policies follow the same precedence rules, among themselves. */
+    /** Computes which queues a policy matches and applies to. Operator policies compete only with each other. */
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the queue list as three small responses, from which the admin assembles any page: all names in groups, one
- * metric to sort by, and the rows of that page. See docs/operating/management-ui.md.
+ * Serves the UI's queue list as three small responses, from which the admin server assembles any page: all queue names
+ * in groups, the metric to sort by, and the details of the queues on that page. See docs/operating/management-ui.md.
  */
 public final class QueueListResource {
     private final ResourceContext resources;
@@ -99,7 +99,7 @@ public final class QueueListResource {
         return cluster.localReport(placements(cluster.context().store().cluster(), names));
     }
 
-    /** Returns the placements of the named queues, skipping those that do not exist. */
+    /** Returns the leader and mirror assignments of the named queues, skipping queues that do not exist. */
     private static List<QueuePlacement> placements(ClusterImage image, QueueNames names) {
         try {
             return names.names().entrySet().stream()

@@ -88,7 +88,7 @@ public final class QueueResource {
                 request, resources.cluster(), image, listedQueues(request, image, vhost), new Selection(vhost, null));
     }
 
-    /** Returns either internal or ordinary queues, because scripts purge and delete whatever is listed. */
+    /** Returns ordinary queues, or internal ones on request. Never both, as scripts may delete all they list. */
     private static Collection<QueueDefinition> listedQueues(
             ControlRequest request, ClusterImage image, VhostName vhost) {
         DefinitionsImage definitions = image.definitions();
@@ -192,8 +192,8 @@ public final class QueueResource {
     }
 
     /**
-     * Forwards the declaration to the requested node, or returns null to declare locally. By default, a new queue is
-     * placed on the node that declares it. That node does not authorise the user again.
+     * Forwards a queue declaration to the node named in the request, because by default a queue is placed on the node
+     * that declares it. Returns null to declare locally. The target node does not authorise the user again.
      */
     private @Nullable HandlerResponse forwardDeclare(ControlRequest request, QueueName name, String node) {
         ClusterView cluster = resources.cluster();
@@ -236,7 +236,7 @@ public final class QueueResource {
         resources.permissions(request).checkDeleteQueue(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
-            // The operator may delete an exclusive queue of any connection.
+            // Bypass the ownership check, so that the CLI can delete another connection's exclusive queue.
             return resources.submitAndRespond(request, new DefinitionChange.DeleteQueue(name));
         }
         Await.result(resources
@@ -250,7 +250,7 @@ public final class QueueResource {
         resources.permissions(request).checkReadQueue(name);
         requireExists(name);
         if (request.login() == null) {
-            // Catch up with the metadata first, because a new queue is defined shortly before it has a handle.
+            // Wait for up-to-date metadata first, because a new queue's handle is created shortly after its definition.
             resources.cluster().image();
             var handle = resources.context().queues().find(name);
             if (handle == null) {
@@ -287,7 +287,7 @@ public final class QueueResource {
                 request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
-    /** Runs the handler if the leader is local, or else forwards to it. {@code suffix} is the last path segment. */
+    /** Runs the handler if this node leads the queue, or else forwards the request to the leader's node. */
     private HandlerResponse atLeader(
             ControlRequest request, String suffix, Function<LocalLeaders, HandlerResponse> handler) {
         QueueName name = name(request);

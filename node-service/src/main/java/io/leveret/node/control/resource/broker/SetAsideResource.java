@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Operator routes that list, restore and discard this node's set-aside messages: see docs/operating/recovery.md. */
+/** CLI routes that list, restore and discard messages set aside for manual recovery. See docs/operating/recovery.md. */
 public final class SetAsideResource {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideResource.class);
 
@@ -68,7 +68,7 @@ public final class SetAsideResource {
                 .toList();
     }
 
-    /** Returns a summary, or null if the directory is unreadable, which must not fail a status request. */
+    /** Summarises the messages set aside for recovery. Returns null, rather than failing, if they are unreadable. */
     public static @Nullable SetAsideSummary summary(ResourceContext resources) {
         List<SetAsideQueue> queues = resources.node().setAside().listWithTimeout();
         return queues == null
@@ -102,9 +102,9 @@ public final class SetAsideResource {
     }
 
     /**
-     * One step of a restore. The caller sends each response back as the next request. A null {@code vhost} or
-     * {@code name} selects the original queue. A null {@code next} resumes after the messages that the queue has
-     * already received.
+     * Request and response body for one step of a restore; the caller sends each response back as the next request. A
+     * null {@code vhost} or {@code name} selects the original queue. A null {@code next} resumes after the messages
+     * that the queue has already received.
      */
     record RestoreStep(
             @Nullable String vhost,
@@ -121,7 +121,7 @@ public final class SetAsideResource {
                 ? requested
                 : readFromDisk(request, () -> setAside().skip(source, sendToLeader(queue, source, 1, List.of())));
         SetAsideStore.Page page = readFromDisk(request, () -> setAside().read(source, cursor));
-        // The queue's restore count is reset when it is purged or deleted.
+        // The leader reports too few restored messages if the queue was purged or deleted meanwhile.
         boolean isAccepted = sendToLeader(queue, source, cursor.messages() + 1, page.messages())
                 >= page.next().messages();
         boolean isDone = isAccepted && page.messages().isEmpty();
@@ -162,7 +162,7 @@ public final class SetAsideResource {
             try {
                 Await.outcome(store.submit(new DefinitionChange.DeclareQueue(original, null), author));
             } catch (ControlApiException e) {
-                // A client may have declared it meanwhile, with other arguments.
+                // Ignore the failure if a client has meanwhile declared the queue with other arguments.
                 if (store.cluster().placement(name) == null) {
                     throw e;
                 }
@@ -181,7 +181,7 @@ public final class SetAsideResource {
         return queue;
     }
 
-    /** Sends messages to the leader, like a backup restore. Returns the total number restored so far. */
+    /** Sends messages to the queue's leader through the backup restore route. Returns the total restored so far. */
     private long sendToLeader(
             QueuePlacement queue, SetAsideQueue source, long first, List<SetAsideStore.StoredMessage> messages) {
         long restoreId = UUID.nameUUIDFromBytes((source.id() + source.sinceMillis()).getBytes(StandardCharsets.UTF_8))
@@ -193,7 +193,7 @@ public final class SetAsideResource {
                 && original.name().equals(queue.queue());
         String path = PercentEncoding.path(
                 "backup", queue.queue().vhost().value(), queue.queue().value(), "restore");
-        // A large message is alone on its page.
+        // Only the first body's size matters, because a message that must be split is always alone in its batch.
         int bodyBytes = messages.isEmpty() ? 0 : messages.get(0).message().body().length;
         for (int offset = 0; ; offset += PART_BYTES) {
             int partOffset = offset;

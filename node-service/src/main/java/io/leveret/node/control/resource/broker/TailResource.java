@@ -42,7 +42,7 @@ public final class TailResource {
         resources.permissions(request).checkBrowseQueue(name);
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
-        // Opening the queue rejects an exclusive one, which only its own connection may read.
+        // Open the queue only to reject exclusive queues, which only the owning connection may read.
         Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NO_OWNER));
         String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "tail");
         return forwarder.handleOrForward(
@@ -70,7 +70,7 @@ public final class TailResource {
     private static TailedMessage.Content content(Message message, boolean isTruncated) {
         byte[] body = message.body();
         CharBuffer text = CharBuffer.allocate(body.length);
-        // Text that is truncated in the middle of a character still counts as text.
+        // A preview that is cut off in the middle of a UTF-8 sequence is still treated as text.
         boolean isText = !StandardCharsets.UTF_8
                 .newDecoder()
                 .decode(ByteBuffer.wrap(body), text, !isTruncated)

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Serves a vhost's topology diagram: downstream of its exchanges, or around the requested exchanges and queues. */
+/** Serves the data for a vhost's routing diagram, either for all exchanges in use or for requested objects. */
 public final class TopologyResource {
     private final ResourceContext resources;
 

@@ -197,7 +197,7 @@ public final class VhostResource {
         }
     }
 
-    /** Whether the value overrides the node's default queue type. Exports and tools write "undefined" for none. */
+    /** Whether a default_queue_type value names a type. Exports and tools write "undefined" when none is set. */
     public static boolean specifiesQueueType(String type) {
         return !type.isEmpty() && !type.equals("undefined");
     }

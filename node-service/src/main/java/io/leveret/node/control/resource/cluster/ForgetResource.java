@@ -71,7 +71,7 @@ public final class ForgetResource {
                 node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
         MetadataStore store = resources.requireWritable().store();
         if (image.node(node) == null) {
-            // The node was never up, but ForgetNode needs a record. Register it as a witness, which gets no queues.
+            // The node never came up, but only known nodes can be removed. Add it as a witness, which gets no queues.
             Await.outcome(
                     store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), NodeRole.WITNESS, Set.of())));
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
@@ -79,7 +79,7 @@ public final class ForgetResource {
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
         LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
         atRisk.forEach(queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
-        // Wait until the node is no longer a voter, because the operator may stop another node immediately.
+        // Wait until the node has left the Raft quorum, because the operator may stop another node right away.
         Await.result(store.whenVoterRemoved(node));
         return toResponse(atRisk);
     }
@@ -92,7 +92,7 @@ public final class ForgetResource {
         return AtRiskQueue.of(image, nodeName(request));
     }
 
-    /** Forgets a node while the broker is stopped and there is no majority. It takes effect through a forced boot. */
+    /** Removes a node without a majority, while the local broker is stopped. Takes effect at its next start. */
     private HandlerResponse forgetOffline(ControlRequest request) {
         List<AtRiskQueue> atRisk = storedAtRisk(request);
         rejectIfDataLoss(

@@ -115,7 +115,7 @@ public final class HealthResource {
                 : alarms(nodeReports, "on the node");
     }
 
-    /** Checks that all live nodes are known to reach each other. */
+    /** Health check for network partitions. Passes only if every live node is confirmed to reach all others. */
     private HandlerResponse checkNetworkPartitions() {
         if (!resources.store().hasMajority()) {
             return failed(Map.of("status", "failed", "reason", QuorumRisk.PAUSED.reason()));
@@ -302,7 +302,7 @@ public final class HealthResource {
                 .toList();
     }
 
-    /** Describes a queue. The {@code vhost} field is kept for clients of release 0.3.0. */
+    /** Returns a queue's JSON fields. {@code vhost} duplicates {@code virtual_host} for clients of release 0.3.0. */
     private static Map<String, String> describe(QueueDefinition queue) {
         String name = queue.name().value();
         String vhost = queue.name().vhost().value();

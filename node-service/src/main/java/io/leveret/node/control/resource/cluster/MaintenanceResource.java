@@ -81,7 +81,7 @@ public final class MaintenanceResource {
         return HandlerResponse.noContent();
     }
 
-    /** Returns a handler that serves {@code node/maintenance} on the node named in the path. */
+    /** Returns a route handler that runs a maintenance request on the node named in the path, forwarding if needed. */
     private Routes.Handler atNode(Supplier<HandlerResponse> handler) {
         return request -> {
             RequestForwarder forwarder = new RequestForwarder(resources.cluster());
@@ -101,7 +101,7 @@ public final class MaintenanceResource {
         return HandlerResponse.ok(byNode);
     }
 
-    /** @param isSynchronising whether out-of-sync mirrors will be synchronised, so that their queues can move */
+    /** Reports this node's drain progress. If {@code isSynchronising}, assumes that lagging mirrors will catch up. */
     private HandlerResponse progress(boolean isSynchronising) {
         ControlContext context = resources.context();
         ClusterImage image = resources.cluster().image();

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Lists the members with their self-reported state. Needs neither a majority nor a running broker. */
+/** Lists the cluster members and the state each reports. Works without a majority, and with the broker stopped. */
 public final class MemberResource {
     private static final String MEMBERS_PATH = "node/process/members";
     private static final long RESPONSE_TIMEOUT_SECONDS = 3;
@@ -47,7 +47,7 @@ public final class MemberResource {
             KnownMembers reported = future.join();
             members.put(reported.self().name(), reported.self());
             if ("leader".equals(reported.self().raft())) {
-                // Only the Raft leader has the list of learners.
+                // Only the Raft leader tracks non-voting members (learners), so add any that it reports.
                 reported.others().forEach(other -> members.putIfAbsent(other.name(), other));
             }
         }
@@ -60,7 +60,7 @@ public final class MemberResource {
         if (control == null) {
             return CompletableFuture.completedFuture(singleMember(member));
         }
-        // Composed so that a malformed address fails the stage instead of throwing.
+        // Use thenCompose, so that a malformed address fails the future instead of throwing.
         return CompletableFuture.completedFuture(control)
                 .thenCompose(address -> resources.peers().request(address, "GET", "/" + MEMBERS_PATH, new byte[0]))
                 .thenApply(response -> parse(member, response, local))
@@ -81,7 +81,7 @@ public final class MemberResource {
         if (isForeign || !self.name().equals(member.name())) {
             return withState(member, "foreign");
         }
-        // A process whose broker is stopped reports no boot, so prefer the cluster's record of it.
+        // A node whose broker is stopped reports no incarnation number, so keep the one in the cluster metadata.
         return self.boot() == null && member.boot() != null
                 ? singleMember(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
                         .with(self.setAside()))

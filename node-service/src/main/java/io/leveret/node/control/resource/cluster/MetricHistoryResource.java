@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Routes for the last few minutes of one object's metrics, for charts. */
+/** Routes that serve the last few minutes of metrics for one object, such as a queue, for the UI's charts. */
 public final class MetricHistoryResource {
     private static final int MAX_METRICS = 32;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Routes that start mirror synchronisation for many queues, on the nodes of their leaders. */
+/** Routes that start mirror synchronisation for many queues. Each node handles the queues that it leads. */
 public final class MirrorSyncResource {
     private static final String LOCAL_PATH = "node/mirror-sync";
 

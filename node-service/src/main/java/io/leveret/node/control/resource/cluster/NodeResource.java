@@ -108,7 +108,7 @@ public final class NodeResource {
         return Await.result(resources.discoveryClient().discover(address.control()));
     }
 
-    /** Handles another node's query about that node's own membership. */
+    /** Handles a request in which a peer queries what this node has recorded about that peer's membership. */
     private HandlerResponse handlePeerQuery(ControlRequest request, BiFunction<MemberControl, NodeName, Object> query) {
         MemberControl member = resources.node().memberControl();
         NodeName requester = new NodeName(request.pathParam("node"));
@@ -190,7 +190,7 @@ public final class NodeResource {
         });
     }
 
-    /** Runs a process-level action, and maps an {@link IllegalStateException} to a 400 error with its message. */
+    /** Runs the action, and maps an {@link IllegalStateException} to a 400 error with the same message. */
     static HandlerResponse mapErrors(Supplier<HandlerResponse> action) {
         try {
             return action.get();
@@ -216,7 +216,7 @@ public final class NodeResource {
         return HandlerResponse.noContent();
     }
 
-    /** Sets the disk limit: {@code {"bytes":…}}, or {@code {"fraction":1.5}} of the machine's memory. */
+    /** Sets the minimum free disk space: {@code {"bytes":…}}, or {@code {"fraction":1.5}} times the machine's RAM. */
     private HandlerResponse setDiskLimit(ControlRequest request) {
         JsonNode body = request.json();
         if (body.path("fraction").isNumber()) {
@@ -233,7 +233,7 @@ public final class NodeResource {
         return HandlerResponse.noContent();
     }
 
-    /** Relays a read-only request on behalf of a node whose own link to the target is broken. */
+    /** Forwards a read-only request to the node named in the path, for a peer that cannot reach that node directly. */
     private HandlerResponse relay(ControlRequest request) {
         String path = request.query().getOrDefault("path", "");
         String prefix = request.method().equals("GET") ? "/" : "/node/queue-list/";

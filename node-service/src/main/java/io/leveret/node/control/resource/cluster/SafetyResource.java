@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Read-only routes that list incomplete queues, and forecast the effect of stopping or losing nodes. */
+/** Read-only routes that list queues whose leader lacks messages, and predict the effect of node outages. */
 public final class SafetyResource {
     private final ResourceContext resources;
 
@@ -45,7 +45,7 @@ public final class SafetyResource {
             throw ControlApiException.badRequest(
                     "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
         }
-        // Require current metadata, since a paused or lagging node would give a stale result.
+        // Require up-to-date metadata, since a node that lags or has lost the majority would give a stale result.
         ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
         List<NodeName> nodes = Stream.concat(
                         splitNames(lost + stopped).map(name -> resolveMember(image, name)),
@@ -106,7 +106,7 @@ public final class SafetyResource {
         return HandlerResponse.ok(nodes);
     }
 
-    /** @param messages the estimated number of messages that the leader is missing; null if unknown */
+    /** A queue whose leader lacks messages. {@code messages} estimates how many, and is null if unknown. */
     private record IncompleteQueue(
             String vhost, String name, @Nullable Long messages) {}
 

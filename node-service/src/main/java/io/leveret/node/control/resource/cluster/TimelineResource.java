@@ -10,7 +10,7 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.timeline.Timeline;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the timeline: as a list for the CLI, and in pages for the nodes and admins that replicate it. */
+/** Serves the timeline (audit and event log): as a list for the CLI, and in pages for replication to other servers. */
 public final class TimelineResource {
     private final ResourceContext resources;
 

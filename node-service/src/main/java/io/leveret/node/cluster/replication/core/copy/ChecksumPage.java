@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages for one {@link QueueCopyResponse.Checksums}, which also defines {@code to} and {@code last}. The leader
- * selects them, and another thread computes their checksums. Deterministic. Bound: {@link #MAX_MESSAGES} messages and
- * {@link MessageFragment#MAX_BYTES}, or a single larger message.
+ * The messages selected for one {@link QueueCopyResponse.Checksums} response; see there for {@code to} and
+ * {@code last}. Another thread computes their checksums. Holds at most {@link #MAX_MESSAGES} messages and
+ * {@link MessageFragment#MAX_BYTES}, or a single larger message. Deterministic.
  */
 public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId last) {
     public static final int MAX_MESSAGES = 1024;
@@ -63,7 +63,7 @@ public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId l
                         .toList());
     }
 
-    /** Excludes the publish id and the redelivered flag, which legitimately differ between clusters. */
+    /** Hashes a message, except for its publish id and redelivered flag, which may differ between clusters. */
     private static long checksum(MessageCopy copy, MessageDigest digest) {
         Message message = copy.message();
         RecordWriter header = new RecordWriter();

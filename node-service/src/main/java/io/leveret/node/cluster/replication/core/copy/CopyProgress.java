@@ -4,7 +4,7 @@ import io.leveret.node.broker.message.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication progress of one passive queue.
+ * The replication progress of one queue in a passive (standby) cluster.
  *
  * @param syncedUntilMillis the time up to which all confirms and settlements are replicated, or 0 if incomplete
  * @param syncedUpToId the active queue's last id at that time

@@ -165,7 +165,7 @@ public final class QueueCopyCodec {
         };
     }
 
-    /** Skips an obsolete flag. When it is set, release 1.0.0 drops messages without evidence of their deletion. */
+    /** Skips an obsolete flag. It is always sent as false, since true lets release 1.0.0 drop messages unsafely. */
     private static <T> T skipUnusedFlag(T value, RecordReader in) {
         in.getFlag();
         return value;

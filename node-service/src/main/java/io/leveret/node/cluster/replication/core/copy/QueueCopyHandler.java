@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the requests of replication links at one leader. An active leader has a {@link QueueCopySource} per passive
- * queue, and a passive leader has a {@link QueueCopySink}. Deterministic; owned by the queue's executor. Bounds:
- * {@link #MAX_SOURCES} sources, and one request per session.
+ * Handles cross-cluster replication requests at a queue's leader. In the active cluster it keeps one
+ * {@link QueueCopySource} per passive copy, up to {@link #MAX_SOURCES}; in a passive cluster, one
+ * {@link QueueCopySink}. Each session has at most one request in flight. Deterministic; owned by the queue's executor.
  */
 public final class QueueCopyHandler {
     private static final int MAX_SOURCES = 4;
@@ -70,7 +70,7 @@ public final class QueueCopyHandler {
         }
     }
 
-    /** Calls back exactly once, now or later. {@code budget} is the byte limit shared by all the node's queues. */
+    /** Handles a request, and calls back exactly once. {@code budget} is a byte limit shared by all queues. */
     public void handle(QueueCopyRequest request, AtomicLong budget, long now, Consumer<QueueCopyResponse> callback) {
         if (!isLeaderReady()) {
             callback.accept(new QueueCopyResponse.Refused("its leader is changing, or has no majority"));
@@ -123,7 +123,7 @@ public final class QueueCopyHandler {
             return;
         }
         Consumer<List<MessageCopy>> respond = copies -> {
-            // A switchover must wait until the messages of abandoned replicas have been merged.
+            // A switchover must wait until messages that an unclean promotion left on other replicas are merged.
             boolean isQuiescent = core.isQuiescent()
                     && !queue.hasDeadLettersAtRisk()
                     && (mode.get() != QueueMode.PAUSED || log.unmergedReplicas().isEmpty());
@@ -190,7 +190,7 @@ public final class QueueCopyHandler {
                                 : new QueueCopyResponse.Refused("a message cannot be read from disk")));
     }
 
-    /** Responds to the puts that are on disk on all needed replicas. */
+    /** Acknowledges the Put requests whose changes are now on disk on all in-sync replicas. */
     public void endOfBatch() {
         while (!pendingPuts.isEmpty() && pendingPuts.element().lastEvent.compareTo(log.durable()) <= 0) {
             pendingPuts.remove().callback.accept(new QueueCopyResponse.Stored());

@@ -6,26 +6,26 @@ import java.util.List;
 
 /**
  * A request from a passive cluster's replication link to a queue's leader. See docs/internals/replication.md,
- * "Passive clusters". On both sides, a session starts with the range at {@link MessageId#ZERO} and ends on any failure.
+ * "Passive clusters". A request for the id range at {@link MessageId#ZERO} starts a session; any failure ends it.
  */
 public sealed interface QueueCopyRequest {
-    /** Requests the passive leader's live ids, starting at {@code from}. */
+    /** Requests the ids of the messages in the passive cluster's queue, starting at {@code from}. */
     record Survey(long session, MessageId from) implements QueueCopyRequest {}
 
-    /** Sends the passive leader's live ids to the active leader for comparison. */
+    /** Sends the ids of the passive queue's messages to the active cluster for comparison. */
     record Compare(long session, QueueCopyResponse.LiveIds liveIds) implements QueueCopyRequest {}
 
     /** Requests the messages that the passive queue lacks, and the ids removed since the last pull. */
     record Pull(long session) implements QueueCopyRequest {}
 
     /**
-     * Applies changes to the passive queue, and completes when they are on disk on all needed replicas. {@code known}
-     * has the active leader's live and settled ids, so that a failback can distinguish settled from unknown messages.
+     * Applies changes to the passive queue, and completes when they are on disk on all in-sync replicas. {@code known}
+     * has the ids that the active queue holds or has settled, so that a failback can recognise settled messages.
      */
     record Put(long session, List<MessageFragment> fragments, IdRangeSet known, IdRangeSet removed)
             implements QueueCopyRequest {}
 
-    /** Reads the oldest of the given messages from the passive leader, so that they can be set aside. */
+    /** Reads the oldest of the given messages from the passive queue, to save them to the set-aside store. */
     record Read(IdRangeSet ids) implements QueueCopyRequest {}
 
     /** Requests the checksums of the oldest committed messages among the ids. Needs no session. */

@@ -10,10 +10,10 @@ public sealed interface QueueCopyResponse {
     /** The request failed, or its outcome is unknown. */
     record Refused(String reason) implements QueueCopyResponse {}
 
-    /** The leader does not have the session, so the link must start a new comparison. */
+    /** The leader no longer has the replication session, so the caller must start over with a new comparison. */
     record SessionEnded() implements QueueCopyResponse {}
 
-    /** The live messages in a range of ids. {@code isLast} means that the leader has no later message. */
+    /** The ids of the queued messages in a range. {@code isLast} means that the queue has no later message. */
     record LiveIds(MessageId from, MessageId to, IdRangeSet live, boolean isLast, QueueMode mode)
             implements QueueCopyResponse {}
 
@@ -29,7 +29,7 @@ public sealed interface QueueCopyResponse {
     /**
      * The next batch of changes.
      *
-     * @param sentUpTo the id up to which every live message has been sent
+     * @param sentUpTo the id up to which every queued message has been sent
      * @param committed the last committed event when the pull arrived
      */
     record Batch(
@@ -66,9 +66,9 @@ public sealed interface QueueCopyResponse {
     /** The response to {@link QueueCopyRequest.GetConsumerStatus} and {@link QueueCopyRequest.SetConsumerStatus}. */
     record ConsumerStatus(boolean isInUse) implements QueueCopyResponse {}
 
-    /** Confirms that a put is on disk on all needed replicas. */
+    /** Confirms that the changes of a {@link QueueCopyRequest.Put} are on disk on all in-sync replicas. */
     record Stored() implements QueueCopyResponse {}
 
-    /** @param to the id up to which this page covers the request, or {@link MessageId#LAST} on the last page */
+    /** Messages read from a queue, up to the id {@code to}, which is {@link MessageId#LAST} on the last page. */
     record Page(List<MessageCopy> copies, MessageId to) implements QueueCopyResponse {}
 }

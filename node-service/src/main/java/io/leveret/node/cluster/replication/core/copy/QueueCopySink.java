@@ -11,8 +11,8 @@ import io.leveret.node.cluster.replication.core.TailEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the changes of one replication link session to a passive queue, as ordinary events that reach its mirrors.
- * Messages keep their ids. Deterministic; owned by the queue's executor. Bound: one partially received message.
+ * Applies changes from the active cluster to a passive queue, as ordinary events that reach its mirrors. Messages keep
+ * their ids. Buffers at most one partially received message. Deterministic; owned by the queue's executor.
  */
 final class QueueCopySink {
     final long session;
@@ -38,7 +38,7 @@ final class QueueCopySink {
         return isInvalid;
     }
 
-    /** Called for each applied event. A merge or a corrupt message changes the queue, and invalidates the session. */
+    /** Invalidates the session if anything else changes the queue, such as a merge or a dropped corrupt message. */
     void onEventApplied(TailEvent event) {
         boolean isPublish =
                 event.event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published;

@@ -18,12 +18,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active leader's state for one passive queue. The leader never waits for that queue, and never sends a message
- * that is settled before the next pull. Deterministic; owned by the queue's executor. Bounds: the ids that the passive
- * queue lacks, {@link #MAX_REMOVED_RANGES} ranges of removed ids, and one large message in transit.
+ * Tracks what a queue's leader has yet to send to the queue's copy in a passive cluster. The leader never waits for the
+ * copy, and skips messages that are settled before the next pull. Holds the ids that the copy lacks, up to
+ * {@link #MAX_REMOVED_RANGES} ranges of removed ids, and one large message. Deterministic; owned by the queue's
+ * executor.
  */
 public final class QueueCopySource {
-    /** Above this limit the session ends, and the next comparison finds the removals instead. */
+    /** Maximum ranges of removed ids to buffer. Beyond that the session restarts, and compares the queues again. */
     static final int MAX_REMOVED_RANGES = 4 * ReplicaDiff.MAX_ID_RANGES;
 
     private static final int MAX_MESSAGES = 4096;
@@ -35,18 +36,18 @@ public final class QueueCopySource {
     private final ReplicaState state;
     private final LiveMessages live;
 
-    /** Only committed messages are sent, because an uncommitted one may be resent under another id. */
+    /** The commit point when the session started. Uncommitted messages are not sent, as their ids may change. */
     private final MessageId committedAtStart;
 
-    /** Every live message up to this id has been sent or is in {@link #missingIds}. */
+    /** Every queued message up to this id has been sent or is in {@link #missingIds}. */
     private MessageId trackedUpTo = MessageId.ZERO;
 
-    /** Ids that remain to be sent. May include ids that are not live messages. */
+    /** Ids that remain to be sent. May include ids that do not belong to a queued message. */
     private final IdRangeSet missingIds = new IdRangeSet();
 
     private IdRangeSet removedIds = new IdRangeSet();
 
-    /** Number of live messages in the passive queue. */
+    /** Number of messages in the passive cluster's copy of the queue. */
     private long passiveCount;
 
     private @Nullable MessageCopy largeMessage;
@@ -103,7 +104,7 @@ public final class QueueCopySource {
         }
     }
 
-    /** Starts a pull. Returns the messages to read, and deducts their size from the node-wide byte budget. */
+    /** Selects the messages to read for a pull request, and deducts their size from the shared byte budget. */
     List<LiveMessage> selectMessages(AtomicLong budget) {
         missingIds.addRange(trackedUpTo.next(), log.committed());
         trackedUpTo = log.committed();
@@ -119,7 +120,7 @@ public final class QueueCopySource {
         return selected;
     }
 
-    /** Completes a pull, given those selected messages that could be read, in order. */
+    /** Builds the response to a pull request from the messages that were read, which must be in id order. */
     QueueCopyResponse.Batch buildBatch(List<MessageCopy> copies, QueueMode quiescentMode) {
         List<MessageFragment> fragments = new ArrayList<>();
         IdRangeSet sentIds = new IdRangeSet();

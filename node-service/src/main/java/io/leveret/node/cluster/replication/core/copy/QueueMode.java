@@ -5,6 +5,6 @@ public enum QueueMode {
     SERVING,
     /** During a switchover: in-flight publishes and acks are accepted, but nothing is delivered or expires. */
     PAUSED,
-    /** Publishes wait at their origins, and only the replication link modifies the queue. */
+    /** The queue is a standby copy. Only cross-cluster replication modifies it, and publishes are held back. */
     PASSIVE
 }

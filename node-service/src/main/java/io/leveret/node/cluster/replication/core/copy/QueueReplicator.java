@@ -10,22 +10,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the replication link's sessions for one queue, and tracks the progress of its passive copy.
+ * Replicates one queue from the active to the passive cluster in polling rounds, and tracks the progress.
  *
  * <pre>
  * Survey ─► Compare ─► Put for each range of ids;  then Pull ─► Put in each round;  any failure ─► start over
  * </pre>
  *
- * All timestamps are the start times of rounds, on the passive cluster's clock. Deterministic; not thread-safe. Bound:
- * the ids of the deferred removals.
+ * All timestamps are the start times of rounds, on the passive cluster's clock. Memory use is dominated by the ids of
+ * deferred removals. Deterministic; not thread-safe.
  */
 final class QueueReplicator {
     private static final int MAX_DEFERRED_REMOVALS = 8;
 
     /**
-     * Removals that are deferred until the other queues have caught up.
+     * Ids of messages to remove from the passive queue once the other queues have caught up.
      *
-     * @param receivedAt the round in which they were received
+     * @param receivedAt the start time of the round in which they were received
      * @param coversUntil the time up to which this and the earlier entries contain all removals; 0 during a comparison
      */
     private record DeferredRemoval(IdRangeSet ids, long receivedAt, long coversUntil) {}
@@ -35,7 +35,7 @@ final class QueueReplicator {
 
     final String name;
 
-    /** The last round in which this queue used the shared byte budget. */
+    /** Start time of the last replication round that served this queue. Used to share bandwidth fairly. */
     long lastServedAt;
 
     private final LongSupplier sessionIds;
@@ -47,7 +47,7 @@ final class QueueReplicator {
 
     private QueueCopyResponse.@Nullable LiveIds surveyedRange;
 
-    /** Known ids, piggybacked on the next change so that a queue whose consumers keep up causes no writes. */
+    /** Ids that the active queue has seen. Sent with the next real change, to avoid a disk write just for them. */
     private IdRangeSet pendingKnownIds = new IdRangeSet();
 
     private QueueCopyResponse.@Nullable Batch currentBatch;
@@ -93,7 +93,7 @@ final class QueueReplicator {
         }
     }
 
-    /** Returns the next request for the active leader, or null if the survey has failed. */
+    /** Returns the next request for the active cluster, or null if listing the passive queue's ids has failed. */
     @Nullable
     QueueCopyRequest nextActiveRequest() {
         if (compareFrom == null) {
@@ -102,7 +102,7 @@ final class QueueReplicator {
         return surveyedRange == null ? null : new QueueCopyRequest.Compare(session, surveyedRange);
     }
 
-    /** Handles a comparison result and returns the put. The caller must first set aside unknown messages. */
+    /** Handles a comparison result and returns the update to apply. Save messages unknown to the active queue first. */
     QueueCopyRequest.Put onCompared(QueueCopyResponse.Compared compared, long now) {
         QueueCopyResponse.LiveIds range = Objects.requireNonNull(surveyedRange);
         compareFrom = range.isLast() && compared.to().equals(range.to())
@@ -120,7 +120,7 @@ final class QueueReplicator {
         lastServedAt = batch.fragments().isEmpty() ? lastServedAt : now;
         hasPartialMessage = batch.fragments().stream().anyMatch(fragment -> !fragment.isLast());
         pendingKnownIds.addAll(batch.known());
-        // A message that was removed before it was sent may also have moved to another queue.
+        // Messages consumed before they were replicated count as removals too, as they may have moved queues.
         deferRemovals(
                 batch.removed(),
                 !batch.removed().isEmpty()
@@ -156,7 +156,7 @@ final class QueueReplicator {
         return deferred.stream().anyMatch(removal -> removal.receivedAt >= millis);
     }
 
-    /** Returns a put with the removals received before the given time, or null if there are none. */
+    /** Returns a request that applies the removals received before the given time, or null if there are none. */
     QueueCopyRequest.@Nullable Put pollRemovalsBefore(long millis) {
         IdRangeSet ids = new IdRangeSet();
         while (!deferred.isEmpty() && deferred.element().receivedAt < millis) {
@@ -171,7 +171,7 @@ final class QueueReplicator {
         return createPut(List.of(), ids);
     }
 
-    /** Handles the response to the last put. Returns the number of messages that it added. */
+    /** Handles the passive queue's response to the last update. Returns the number of messages that were added. */
     long onPutResponse(QueueCopyResponse response, long now) {
         QueueCopyResponse.Batch batch = currentBatch;
         currentBatch = null;
@@ -195,7 +195,7 @@ final class QueueReplicator {
             nextSyncPoint = new SyncPoint(batch.committed(), now);
         }
         if (batch.sentUpTo().compareTo(syncedUpToId) < 0) {
-            // The passive queue has lost messages, or the active queue has merged old ones back.
+            // Progress went backwards: the passive queue lost messages, or the active one recovered older ones.
             markSynced(new SyncPoint(MessageId.ZERO, 0));
         }
         return batch.fragments().stream().filter(MessageFragment::isLast).count();
@@ -206,7 +206,7 @@ final class QueueReplicator {
         syncedUpToId = syncPoint.id;
     }
 
-    /** Handles a refusal by the active leader. Keeps the first range, because a survey scans every message. */
+    /** Handles a refusal by the active cluster. Reuses the first page of ids, as listing them scans the whole queue. */
     void onRefused(QueueCopyResponse response, long now) {
         if (response instanceof QueueCopyResponse.Refused && MessageId.ZERO.equals(compareFrom)) {
             recordError(response, "in the active cluster", now);
@@ -237,7 +237,7 @@ final class QueueReplicator {
         }
     }
 
-    /** Returns whether every round since the given time has failed. */
+    /** Returns whether every replication round for this queue has failed since the given time. */
     boolean isFailingSince(long millis) {
         return error != null && failingSince <= millis;
     }
@@ -246,7 +246,7 @@ final class QueueReplicator {
         return addedUntil;
     }
 
-    /** Returns whether both queues are identical, and the active one is quiescent in this mode or a stricter one. */
+    /** Returns whether both queues are identical, and the active one is idle in {@code mode} or a stricter mode. */
     boolean isQuiescent(QueueMode mode) {
         return activeStatus != null
                 && activeStatus.unsent() == 0

@@ -23,24 +23,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replicates the queues of a vhost in rounds. See docs/internals/replication.md, "Passive clusters". The removal of a
  * message or definition is deferred until every queue has received what was published before it. Otherwise a failover
- * could lose a message that has just moved between queues, such as a dead letter. Deterministic; not thread-safe.
- * Bound: one {@link QueueReplicator} per queue, and one round of messages.
+ * could lose a message that has just moved between queues, such as a dead letter. Buffers the messages of at most one
+ * round. Deterministic; not thread-safe.
  */
 public final class VhostReplicator {
-    /** Limits the size of a request. */
+    /** Maximum number of queues compared in one round, which limits the size of a request. */
     private static final int MAX_COMPARISONS_PER_ROUND = 128;
 
-    /** After failing this long, a queue delays only the removal of possible dead letters, to bound the copy's size. */
+    /** After failing this long, a queue only delays removals in dead-lettering queues, so that others do not grow. */
     private static final long MAX_FAILURE_MILLIS = 30_000;
 
     /** Access to the two clusters. The methods block, and return one response per request, in order. */
     public interface ClusterAccess {
-        /** Also refreshes the {@link DefinitionState}, and creates new definitions in the passive cluster. */
+        /** Sends requests to the active cluster. Also refreshes {@link DefinitionState} and copies definitions. */
         List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
         List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
-        /** Sets messages of the passive queue aside for an operator. */
+        /** Saves messages of a passive queue to the set-aside store, from which an operator can restore them. */
         void setAside(String queue, IdRangeSet ids) throws IOException;
     }
 
@@ -48,25 +48,25 @@ public final class VhostReplicator {
     public interface DefinitionState {
         Set<String> queues();
 
-        /** Returns whether this queue must wait for a removal, such as that of an older queue with its name. */
+        /** Returns whether the queue must wait for a pending deletion, e.g. of an older queue of the same name. */
         boolean isBlocked(String queue);
 
         boolean isDeadLettering(String queue);
 
-        /** Returns the round in which the next removals arrived, or {@link Long#MAX_VALUE} if none are pending. */
+        /** Returns the arrival time of the next pending definition deletions, or {@link Long#MAX_VALUE} if none. */
         long removalsReceivedAt(long roundStart);
 
         /** Returns whether any queue that is awaiting deletion dead-letters its messages. */
         boolean isDeletingDeadLetterSource();
 
-        /** Applies the pending removals. */
+        /** Deletes from the passive vhost the definitions that were deleted from the active one. */
         void applyRemovals() throws IOException;
 
         /** Returns the time up to which all changes have been applied, or 0 if unknown. */
         long syncedUntilMillis(long roundStart);
     }
 
-    /** A queue that was deleted from the active vhost. It caps the vhost's progress until its copy is deleted. */
+    /** A queue deleted from the active vhost. It holds back the vhost's reported progress until its copy is deleted. */
     private record DeletedQueue(long receivedAt, long syncedUntilMillis) {}
 
     private final ClusterAccess clusters;
@@ -79,8 +79,8 @@ public final class VhostReplicator {
     private long definitionsSyncedUntil;
 
     /**
-     * The last round in which a removal was applied early, so that a message may be in neither its old nor its new
-     * queue. Reset to 0 once the additions have caught up.
+     * Start time of the last round that applied a removal before all queues had caught up, so that a moved message may
+     * be in neither its old nor its new queue. Reset to 0 once they have caught up.
      */
     private long lastEarlyRemovalAt;
 
@@ -108,8 +108,8 @@ public final class VhostReplicator {
     }
 
     /**
-     * Runs one round. During an alarm, which blocks additions, removals do not wait for them. This object must not be
-     * used again after an exception.
+     * Runs one replication round. During a resource alarm no messages can be added, so removals are not deferred. This
+     * object must not be used again after an exception.
      */
     public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
         roundStart = Math.max(roundStart + 1, nowMillis);
@@ -171,7 +171,7 @@ public final class VhostReplicator {
         boolean isDue =
                 receivedAt < addedUntil(queue -> !definitions.isBlocked(queue.name) && (isStrict || isHealthy(queue)));
         if (isDue || (isAlarmActive && receivedAt <= roundStart)) {
-            // A client may have moved messages into a blocked queue.
+            // A queue that is not being replicated yet may have received messages from the deleted queues.
             boolean isEarly = (!isDue && isStrict) || queues.keySet().stream().anyMatch(definitions::isBlocked);
             lastEarlyRemovalAt = isEarly ? roundStart : lastEarlyRemovalAt;
             definitions.applyRemovals();
@@ -225,7 +225,7 @@ public final class VhostReplicator {
         return null;
     }
 
-    /** Sets aside messages that the active queue lacks, as they may be the only copies. Returns false on error. */
+    /** Saves messages that only the passive queue has, as they may be the only copies. Returns false on error. */
     private boolean trySetAsideUnknown(QueueReplicator queue, QueueCopyResponse.Compared compared) {
         try {
             if (!compared.unknown().isEmpty()) {
@@ -306,7 +306,7 @@ public final class VhostReplicator {
         return queues.values().stream().anyMatch(queue -> queue.isBehind() && !definitions.isBlocked(queue.name));
     }
 
-    /** Returns the queues that differ between the clusters, or are not quiescent in this mode or a stricter one. */
+    /** Returns the queues that differ between the clusters, or are not idle in {@code mode} or a stricter mode. */
     public List<String> nonQuiescentQueues(QueueMode mode) {
         return queues.values().stream()
                 .filter(queue -> !queue.isQuiescent(mode))
