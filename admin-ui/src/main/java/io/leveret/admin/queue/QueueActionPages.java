@@ -40,7 +40,7 @@ class QueueActionPages {
         this.commands = commands;
     }
 
-    /** Lists a queue's message moves. {@code started} is the id of a new move, to detect if its node has failed. */
+    /** Lists a queue's message moves. {@code started} is the id of a new one: if it is missing, its node failed. */
     @GetMapping("/queue/moves")
     String moves(
             @RequestParam String in,

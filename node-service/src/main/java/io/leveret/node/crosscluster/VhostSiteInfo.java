@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A vhost's replication state, as one cluster reports it to the other. The responding node's {@code storeId} lets a
  * cluster detect a connection to itself. For a passive vhost, {@code activeEpochBase} is the {@code epochBase} of the
- * cluster it replicates from. {@code history} is null if the node runs release 1.0.0. Deterministic.
+ * cluster it replicates from. {@code history} is null if the node runs release 1.0.0.
  */
 record VhostSiteInfo(
         UUID storeId,

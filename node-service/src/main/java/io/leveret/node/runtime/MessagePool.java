@@ -34,7 +34,7 @@ public final class MessagePool {
     private static final int GUARANTEED_DIVISOR = 24;
 
     /** In a nearly full pool, a holder may still reserve 1/256 of the free memory, so it can batch small messages. */
-    private static final int CONGESTED_DIVISOR = 256;
+    private static final int MIN_ALLOWANCE_DIVISOR = 256;
 
     private static final Use[] USES = Use.values();
     private static final Holder NO_OP_HOLDER = () -> {};
@@ -107,7 +107,7 @@ public final class MessagePool {
 
         long maxTotalBytes(long limit) {
             long free = limit - usedBytes;
-            return Math.min(MAX_HOLDER_BYTES, Math.max(free - limit / 2, free / CONGESTED_DIVISOR));
+            return Math.min(MAX_HOLDER_BYTES, Math.max(free - limit / 2, free / MIN_ALLOWANCE_DIVISOR));
         }
 
         boolean mayFitAnyWaiter(long limit) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of one shovel, from its runtime parameter or from a node's configuration.
  *
- * @param creator the user whose permissions apply in this cluster; null for the operator, who is unrestricted
+ * @param creator the user whose permissions apply in this cluster; null for the CLI, which is unrestricted
  * @param isPaused whether an operator has paused the shovel
  * @param definitionsApi the API from which the source cluster's definitions are imported; null to import none
  * @param file the local file that defines a static shovel; null for a dynamic shovel, which is a parameter

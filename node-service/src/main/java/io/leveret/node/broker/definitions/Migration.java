@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedAtMillis the start time in epoch milliseconds
  * @param deferredParameters the other cluster's parameters, in the format of a definitions file. They are added when
  *     the migration is finished, because shovels and federation upstreams would otherwise be active in both clusters.
- * @param author the administrator who issued the last command; null for the operator
+ * @param author the user who issued the last command; null if it came from the CLI
  */
 public record Migration(
         String source,

@@ -82,7 +82,7 @@ final class ProposalBatcher {
                 ClusterCommand.Expire::new,
                 ClusterCommand.Expire.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch());
-        // Not retried, because the queue may have been used since. If not, its leader proposes the expiry again.
+        // Not retried, because the queue may have been used since. If still unused, its leader proposes again.
         expiries = new Batch<>(
                 ClusterCommand.Expire::new, ClusterCommand.Expire.Step::incarnation, (placement, step) -> false);
     }

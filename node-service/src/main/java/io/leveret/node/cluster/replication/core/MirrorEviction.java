@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MirrorEviction {
 
-    /** Number of lag checks before eviction. Counted rather than timed, so that local JVM pauses do not count. */
+    /** Number of lag checks before eviction. Unlike elapsed time, it excludes pauses of the local JVM. */
     private static final int LAG_LIMIT_CHECKS = 6;
     /** Number of checks without a response before eviction. Below the lag limit, since probing starts later. */
     private static final int SILENCE_LIMIT_CHECKS = 4;

@@ -23,7 +23,7 @@ public interface MirrorNodes {
         return 0;
     }
 
-    /** Estimates how long a slow network would take to deliver all data in flight to the node, of any kind. */
+    /** Estimates how long a slow network would take to deliver all in-flight traffic to the node. */
     default long linkBacklogNanos(int node) {
         return 0;
     }
