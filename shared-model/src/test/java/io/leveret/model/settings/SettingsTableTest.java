@@ -50,10 +50,7 @@ class SettingsTableTest {
 
     @Test
     void everyVariableOfTheCatalogueAndEveryOtherEffectHasARow() throws IOException {
-        List<String> firstCells = ROW.matcher(Files.readString(PAGE))
-                .results()
-                .map(row -> row.group(1))
-                .toList();
+        List<String> firstCells = readFirstCells();
 
         assertThat(firstCells).containsAll(OTHER_ROWS.keySet());
         assertThat(variables(String.join(" ", firstCells)))
@@ -62,6 +59,24 @@ class SettingsTableTest {
                         .filter(rule -> FEEDS_A_VARIABLE.contains(rule.effect()))
                         .flatMap(rule -> variables(rule.detail()).stream())
                         .toList());
+    }
+
+    /** A row's keys are sorted, so with several variables it would not show which key belongs to which. */
+    @Test
+    void eachVariableHasARowOfItsOwn() throws IOException {
+        List<String> firstCells = readFirstCells();
+
+        assertThat(firstCells)
+                .as("give each variable its own row in %s, then run: %s", PAGE, REGENERATE)
+                .noneMatch(cell -> variables(cell).size() > 1);
+        assertThat(variables(String.join(" ", firstCells))).doesNotHaveDuplicates();
+    }
+
+    private static List<String> readFirstCells() throws IOException {
+        return ROW.matcher(Files.readString(PAGE))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
     }
 
     private String withKeys(MatchResult row) {
