@@ -1,4 +1,5 @@
 # The one image of Leveret: node, admin and command line. docs/install/docker.md says how to use it.
+# It uses no BuildKit features, so that the Docker of Debian 12 can build it.
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
 ENV BUILD="mvn -B -ntp -Pquick -Dmaven.test.skip -pl node-service,admin-ui,leveretctl -am package"

@@ -75,7 +75,7 @@ usualLdapLines:
   - 'auth_backends\.(1\.authn = ldap|1\.authz = \{\{ ternary "ldap" "internal" .*|2 = internal)'
   - 'auth_ldap\.ssl_options\.(verify = verify_none|fail_if_no_peer_cert = false)'
 
-# Why these have no effect.
+# Why these have no effect. They are only reported, because refusing them would reject nearly every values file.
 ignored:
   auth.securePassword: the password is always set
   auth.tls.sslOptionsPassword: give the password of the key as LEVERET_TLS_PASSWORD in extraEnvVars

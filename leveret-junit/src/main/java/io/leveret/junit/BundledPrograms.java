@@ -15,7 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the node and CLI jars bundled in this jar, which are unpacked once and deleted on JVM exit. Thread-safe. */
+/**
+ * Runs the node and CLI jars bundled in this jar, which are unpacked once and deleted on JVM exit. They run as
+ * processes, because a failover test needs a real kill, and their libraries must not clash with those of the test. This
+ * costs a jar of 80 MB, and a JVM start per node. Thread-safe.
+ */
 final class BundledPrograms {
     private static final String JVM_OPTIONS =
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"

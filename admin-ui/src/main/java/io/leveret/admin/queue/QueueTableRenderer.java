@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the rows of the queue list in Java, because a template takes almost a second for 500 rows of about 80
- * expressions each. The column order must match the headings in {@code queue/list.html}. Not thread-safe.
+ * expressions each. The column order must match the headings in {@code queue/list.html}. No other page accepts raw
+ * HTML. Not thread-safe.
  */
 final class QueueTableRenderer {
     private final HtmlBuilder html = new HtmlBuilder();

@@ -26,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Reads and writes JSON without Jackson's mapper, whose startup takes longer than most commands. The mapper is used
  * only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also creates a mapper.
+ * Startup time matters because probes run the CLI every few seconds, and a native image would need a second toolchain.
  */
 public final class Json {
     private final JsonFactory factory = new JsonFactory();

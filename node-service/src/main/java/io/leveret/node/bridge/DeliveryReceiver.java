@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes a remote broker's deliveries to the bridge in order. A body that does not fit into the {@link MessagePool} is
  * written to the disk {@link Spool}. Reading cannot pause, because the broker would close the connection, which other
- * bridges may share. Holds at most as many messages as the source's prefetch allows. Thread-safe.
+ * bridges may share. A new consumer with a lower prefetch would come too late, and make a stream skip or repeat
+ * messages. Requeueing would change the order, and count against a delivery limit. Holds at most as many messages as
+ * the source's prefetch allows. Thread-safe.
  */
 final class DeliveryReceiver implements MessagePool.Holder {
     /** Estimated memory overhead of a message: its wrapper objects, exchange name and routing key. */

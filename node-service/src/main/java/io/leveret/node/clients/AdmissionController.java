@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * A permit is counted as pending before this node queries the other nodes' counts. Of two requests for the last permit,
  * at least one therefore sees the other, and a limit is never exceeded. If the limit is only reached by counting
  * pending permits, the request is retried, up to {@link #MAX_ATTEMPTS} attempts. Other nodes are not queried unless a
- * limit is set.
+ * limit is set. Gossiped counts would leak under bursts, and counting in Raft would cost an fsync per connection.
  */
 public final class AdmissionController {
     static final int MAX_ATTEMPTS = 8;

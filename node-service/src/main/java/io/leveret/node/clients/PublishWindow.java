@@ -9,8 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the unconfirmed publishes of one connection, and the size of its transactions. Used on the connection's event
- * loop.
+ * Limits the unconfirmed publishes of one connection, and the size of its transactions. A leader therefore needs no
+ * signal to slow a publisher down: it confirms later. A closed channel's publishes still count, or clients could evade
+ * the limit. Used on the connection's event loop.
  *
  * <p>The connection pauses when the window is full, and resumes when it is half empty, so that it does not stop and
  * start with every response. While the publishers of the whole node exceed their share of the {@link MessagePool}, or

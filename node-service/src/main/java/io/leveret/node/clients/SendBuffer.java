@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Sends the frames of one connection. Used on the connection's event loop.
  *
  * <p>Frames are encoded into buffers, which are flushed to the socket at the end of the event loop batch, with a single
- * system call. A large body is encoded in chunks as the socket accepts them. Data that the socket cannot accept waits
- * in the {@link SendBacklog}.
+ * system call. A large body is encoded in chunks as the socket accepts them, so slow consumers share one copy. Data
+ * that the socket cannot accept waits in the {@link SendBacklog}.
  *
  * <p>To limit memory, {@link #isWritable} becomes false when the buffer or the socket's pending bytes exceed a
  * high-water mark, and queues then stop delivering. Responses to the client's own requests are still sent, and

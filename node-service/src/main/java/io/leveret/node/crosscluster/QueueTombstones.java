@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records which queues of replicated vhosts were recently deleted or lost messages, so that a passive cluster can
- * distinguish a deletion from data loss. Holds at most {@link #MAX_ENTRIES} entries, in memory only. Thread-safe.
+ * distinguish a deletion from data loss. Holds at most {@link #MAX_ENTRIES} entries, in memory only. Storing them would
+ * grow the metadata with each temporary queue, and without an entry the link sets messages aside, which is safe.
+ * Thread-safe.
  */
 final class QueueTombstones implements MetadataListener {
     private static final int MAX_ENTRIES = 50_000;

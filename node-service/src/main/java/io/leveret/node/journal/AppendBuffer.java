@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Buffers records that have been appended but not yet written. Also assigns each its position in the log.
  *
  * <p>All event loops share this buffer. Positions must be totally ordered across streams, so each record is copied
- * under a lock, which takes about 100 ns. The writer thread computes the CRC later. The buffer never rejects a record:
- * above its size limit the journal reports congestion, and the queues block their publishers.
+ * under a lock, which takes about 100 of the 500 ns needed to write 1 KB. A buffer per event loop would need a second
+ * pass to assign positions. The writer thread computes the CRC later. The buffer never rejects a record: above its size
+ * limit the journal reports congestion, and the queues block their publishers.
  */
 final class AppendBuffer {
     static final int FILE_HEADER_BYTES = 64;

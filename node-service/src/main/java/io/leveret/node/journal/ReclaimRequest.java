@@ -2,7 +2,10 @@ package io.leveret.node.journal;
 
 import java.util.function.Supplier;
 
-/** A request to a stream's owner to report which records in a range of positions are still live. */
+/**
+ * A request to a stream's owner to report which records in a range of positions are still live. The owner keeps no
+ * history, so it checkpoints its current state, not its state at the end of the range.
+ */
 public interface ReclaimRequest {
     long stream();
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages all segments, and appends to the last one. Streams share the segments, so reclaiming a log file takes one
- * segment fsync regardless of the number of streams. Only the background thread writes; records may be looked up and
- * discarded from any thread.
+ * segment fsync regardless of the number of streams. Revisit this if mixing long-lived and short-lived queues makes
+ * compaction noticeable. Only the background thread writes; records may be looked up and discarded from any thread.
  *
  * <p>Copies become valid only when the manifest is committed: call {@link #force}, add the segment lengths to the
  * manifest, then commit it.

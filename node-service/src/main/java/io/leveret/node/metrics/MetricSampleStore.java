@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the latest sample and the history of every metric, from which rates are computed. A sample within two seconds
- * of the previous one is ignored, so that concurrent clients do not distort each other's rates. Thread-safe.
+ * of the previous one is ignored, so that concurrent clients do not distort each other's rates. Nodes keep the samples
+ * in memory, because the admin's database would have to store 50,000 queues every few seconds. Thread-safe.
  */
 final class MetricSampleStore {
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);

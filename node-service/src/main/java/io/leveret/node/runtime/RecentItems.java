@@ -6,8 +6,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * A bounded buffer of the most recent items of a stream, with sequence numbers from 0. Writers never wait: a slow
- * reader is instead given the number of items it missed. Thread-safe. The items' total weight is at most
- * {@code maxWeight}.
+ * reader is instead given the number of items it missed. The CLI polls it, so a stuck reader holds no thread, and needs
+ * neither a log file nor a majority. Thread-safe. The items' total weight is at most {@code maxWeight}.
  */
 public final class RecentItems<T> {
     private final long maxWeight;

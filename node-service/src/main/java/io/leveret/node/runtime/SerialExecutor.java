@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 /**
  * Runs tasks one at a time, in submission order. Each task sees the effects of the earlier ones. Each mutable object is
  * owned by one such executor, and only accessed by its tasks. In production the executor is an event loop, so tasks
- * must not block.
+ * must not block. Event loops batch their work and never spin, because CPU time matters more here than latency.
  */
 public interface SerialExecutor extends Executor {
     /** Whether the current thread is running a task of this executor. */

@@ -30,7 +30,10 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link NodeProcess} together with its TLS certificates and HTTP servers. */
+/**
+ * Runs a {@link NodeProcess} together with its TLS certificates and HTTP servers. It wires them by hand for a fast
+ * start, but keeps Tomcat for its limits and timeouts.
+ */
 public final class NodeServer implements AutoCloseable {
     public static final String VERSION =
             Objects.requireNonNullElse(NodeServer.class.getPackage().getImplementationVersion(), "unpackaged");

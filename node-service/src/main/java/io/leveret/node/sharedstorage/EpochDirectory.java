@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each successive owner of a data directory its own subdirectory, initialised with the previous owner's data. A
- * paused former owner that resumes may still write briefly, but only to its own paths, or to files that the new owner
- * does not append to:
+ * Gives each successive owner of a data directory its own subdirectory, initialised with the previous owner's data.
+ * Copying the journal would take minutes, and NFS clients may not notice a renamed directory. A paused former owner
+ * that resumes may still write briefly, but only to its own paths, or to files that the new owner does not append to:
  *
  * <pre>
  * epoch-3      the previous owner's data

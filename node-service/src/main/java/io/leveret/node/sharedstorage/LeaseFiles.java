@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lease files of a data directory, one per epoch. The process that creates an epoch's file owns the directory for
- * that epoch. Exclusive file creation is atomic, even on network storage. Thread-safe.
+ * that epoch. Exclusive file creation is atomic, even on network storage. File locks are not reliable there, and a
+ * single lease file could be overwritten by a paused owner that resumes. Thread-safe.
  */
 final class LeaseFiles {
     private static final String PREFIX = "lease-";

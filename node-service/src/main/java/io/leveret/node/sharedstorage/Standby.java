@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits until this process can take over a data directory that it shares with other processes. While waiting, it only
- * reads the lease files. One instance per broker start.
+ * reads the lease files. Only a single node can have a standby: clusters have mirrors, and Raft votes would have to
+ * survive being copied. One instance per broker start.
  */
 public final class Standby {
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);

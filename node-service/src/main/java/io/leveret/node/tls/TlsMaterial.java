@@ -11,7 +11,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * This node's certificates and keys, for AMQP and all inter-node ports. The returned objects may be cached: each new
- * connection uses the files that {@link TlsFileWatcher} loaded last. Thread-safe.
+ * connection uses the files that {@link TlsFileWatcher} loaded last. TLS uses the JDK engine, so it needs no native
+ * library; netty-tcnative is the option if throughput matters. Thread-safe.
  */
 public final class TlsMaterial {
     private volatile LoadedTlsFiles current;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * PCRE. But it backtracks, which takes exponential time for an expression such as {@code (a+)+b}, so it may read only a
  * limited number of characters per name. Past that limit, RE2 takes over, which runs in linear time. RE2 supports
  * neither look-around nor back-references, so an expression that uses them cannot then be evaluated, and counts as not
- * matching.
+ * matching. RE2 alone would also be up to sixty times slower, and a time limit could make nodes disagree.
  */
 public final class BoundedPattern {
     private static final int MAX_EXPRESSION_LENGTH = 4096;

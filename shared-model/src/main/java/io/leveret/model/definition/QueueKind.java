@@ -4,7 +4,9 @@ import io.leveret.model.QueueName;
 
 /**
  * Distinguishes ordinary queues from the broker's internal ones. Internal queues have reserved names that no
- * declaration or import can use, so every release derives the same kind for a stored queue.
+ * declaration or import can use, so every release derives the same kind for a stored queue. {@link #STANDBY} stays open
+ * to administrators over AMQP, because release 0.3.0 uses it that way, and they can grant themselves any permission
+ * anyway.
  */
 public enum QueueKind {
     /** A queue that a client has declared. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * numbers are {@code Double}. Keys are interned, which saves memory in large definitions files.
  *
  * <p>Jackson's lenient mode is not usable here: it drops the backslash of an unknown escape, which silently changes a
- * pattern.
+ * pattern. A preprocessor would falsify error positions.
  */
 public final class LenientJson {
     /** Maximum nesting depth. Queue arguments are at level 4 of a definitions file, and AMQP allows 64 more levels. */

@@ -28,8 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to another broker. The reader thread calls the channel listeners. It never writes, because writes block
- * while the broker has an alarm. A separate thread does all writing, so that no caller blocks. Thread-safe.
+ * A connection to another broker. RabbitMQ's Java client is not used, because it decodes properties as UTF-8, which
+ * corrupts binary ids, and has no public API for raw frames. The reader thread calls the channel listeners. It never
+ * writes, because writes block while the broker has an alarm. A separate thread does all writing, so that no caller
+ * blocks. Thread-safe.
  */
 public final class RemoteBrokerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBrokerConnection.class);

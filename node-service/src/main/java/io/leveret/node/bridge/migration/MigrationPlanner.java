@@ -18,7 +18,11 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Plans one bridge per queue while a {@link Migration} is in progress. */
+/**
+ * Plans one bridge per queue while a {@link Migration} is in progress. Shovels and federation would republish, which
+ * loses the exchange and routing key or reaches other queues. Copying RabbitMQ's files would need downtime, and
+ * bridging both ways would bounce messages.
+ */
 public final class MigrationPlanner implements Planner {
     /** The queue that {@code migrate start} creates in both clusters, to verify that a message gets through. */
     public static final String TEST_QUEUE = "leveret-migration-test";

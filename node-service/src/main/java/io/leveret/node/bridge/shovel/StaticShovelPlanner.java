@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Plans the static shovels in this node's configuration, which may differ from those of other nodes. */
+/**
+ * Plans the static shovels in this node's configuration, which may differ from those of other nodes. They are not
+ * definitions, so two files never conflict in the metadata: each node that has a shovel competes for its task.
+ */
 public final class StaticShovelPlanner implements Planner {
     private static final String TASK_PREFIX = "static-shovel ";
 

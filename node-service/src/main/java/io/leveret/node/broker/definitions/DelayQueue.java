@@ -10,7 +10,9 @@ import java.util.Map;
 
 /**
  * The internal queue that holds the messages of a delayed-message exchange. Each such exchange has one, with the same
- * lifetime. When a message is due, the queue dead-letters it to the exchange, which then routes it.
+ * lifetime. When a message is due, the queue dead-letters it to the exchange, which then routes it. Delayed messages
+ * thus inherit replication, paging and exactly-once transfer. Timers on the publisher's node would die with it, and a
+ * chain of fixed-TTL queues would write each message up to thirty times.
  */
 public final class DelayQueue {
     /** The type name of delayed-message exchanges. */

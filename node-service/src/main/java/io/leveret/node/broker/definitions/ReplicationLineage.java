@@ -7,7 +7,8 @@ import java.util.Map;
 /**
  * Detects a rollback of the active cluster: see docs/internals/replication.md, "Marks". Before a passive cluster (a
  * follower) copies from a new queue leader, it stores an increasing number (a mark) in the active cluster's metadata.
- * If that mark is later missing, the metadata has been rolled back. Deterministic.
+ * If that mark is later missing, the metadata has been rolled back. A mark costs a metadata command in each cluster. A
+ * random id for each node start would change NodeUp, and protect no link to release 1.0.0. Deterministic.
  *
  * @param follower the random name under which this cluster records marks; empty before its first mark
  * @param mark this cluster's last mark, or 0 for none. It is retained after a promotion, for the failback.

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A published message: exchange, routing key, raw properties and body. Immutable; the arrays are owned by the message
- * and never modified. The same object is journalled, replicated and delivered.
+ * and never modified. The same object is journalled, replicated and delivered. Messages are not pooled: garbage
+ * collection takes only 3 to 6 % of the CPU, and one wrong reference count would deliver another message's bytes.
  */
 public final class Message {
     /** Minimum size of a body that is sent to a node once for several queues. Smaller ones are cheaper to repeat. */

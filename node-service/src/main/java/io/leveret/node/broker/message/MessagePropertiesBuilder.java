@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Builds encoded message properties. Unchanged properties are copied byte for byte, as they may not be UTF-8. */
+/**
+ * Builds encoded message properties. Unchanged properties are copied byte for byte, and headers are spliced, because
+ * decoding would lose AMQP field types and strings that are not UTF-8.
+ */
 public final class MessagePropertiesBuilder {
     private final Map<Property, Object> values = new EnumMap<>(Property.class);
 

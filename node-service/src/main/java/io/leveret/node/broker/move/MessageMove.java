@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
  *  └──────────────────────────────────────────────────────────────────────────────────┘
  * </pre>
  *
- * <p>Messages that cannot be moved stay unacked until the move ends, so that they do not block later ones. Owned by the
- * publisher's executor.
+ * <p>Messages that cannot be moved stay unacked until the move ends, so that they do not block later ones. A move keeps
+ * no durable state, so it ends with its node. A shovel would not do: it drops unroutable messages, overfills drop-head
+ * queues, and triggers auto-delete. Owned by the publisher's executor.
  */
 final class MessageMove {
     private static final Logger LOG = LoggerFactory.getLogger(MessageMove.class);

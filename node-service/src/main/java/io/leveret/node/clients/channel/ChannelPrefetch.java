@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enforces the channel-wide prefetch. All consumers pause while the client has that many unsettled deliveries. When
  * capacity frees up, waiting consumers are resumed one at a time; otherwise a local queue would use all the capacity
- * before a remote queue could. Used on the connection's event loop.
+ * before a remote queue could. A remote queue cannot ask before each delivery, so excess deliveries are given back
+ * unseen, which avoids revocable credit. Used on the connection's event loop.
  */
 final class ChannelPrefetch {
     /** Maximum unacked deliveries if the client sets no prefetch. Tracking this many takes about 40 MB. */

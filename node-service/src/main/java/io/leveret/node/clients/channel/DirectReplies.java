@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * with its own address. Replies published to that address are delivered to the consumer without acknowledgement. A
  * channel has at most one such consumer. Used on the connection's event loop.
  *
- * <p>Replies are dropped while the client has at least {@link #MAX_PENDING_BYTES} of unread data.
+ * <p>Replies are dropped while the client has at least {@link #MAX_PENDING_BYTES} of unread data. Back-pressure would
+ * stall the responder, which serves other clients too.
  */
 public final class DirectReplies implements ReplyConsumer {
     public static final int MAX_PENDING_BYTES = 16 << 20;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Holds at most {@link #MAX_OPERATIONS} publishes and settlements. All transactions of a connection share one byte
- * limit ({@code PublishWindow.reserveForTransaction}).
+ * limit ({@code PublishWindow.reserveForTransaction}). Back-pressure cannot replace these limits, because the commit
+ * arrives on the same socket as the publishes.
  *
  * @param <P> the publish type
  * @param <S> the source of a delivery

@@ -24,7 +24,9 @@ import java.util.TreeSet;
  * have discovered each other form a single cluster.
  *
  * <p>Configured nodes are candidates from the start, unless a majority of them may form the cluster. In that case only
- * those that respond become candidates, which is safe because any two majorities intersect.
+ * those that respond become candidates, which is safe because any two majorities intersect. By default all must
+ * respond, because a silent node may hold an existing cluster's data. Late nodes join as learners: as initial voters
+ * they would look like voters that have lost their disk.
  *
  * <p>Deterministic. Not thread-safe, except for {@link #localResponse}.
  */

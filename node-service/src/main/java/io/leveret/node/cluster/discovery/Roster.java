@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A cluster's id and last known members, which a node needs before it can read the metadata. The id is random, to
- * distinguish clusters that share a secret. Members are sorted by name; of duplicates, the later entry wins.
+ * A cluster's id and last known members, which a node needs before it can read the metadata. The id is random, so that
+ * Raft, Hazelcast and the links distinguish clusters that share a secret. An id derived from the founders' names would
+ * be reproduced by a wiped founder. Members are sorted by name; of duplicates, the later entry wins.
  */
 public record Roster(String clusterId, List<MemberAddress> members) {
     /** Placeholder id for a single node with a standby process, or for data that predates cluster ids. */

@@ -22,7 +22,8 @@ import org.pcollections.TreePMap;
 
 /**
  * An immutable snapshot of the cluster metadata as of one log entry. Each snapshot depends only on the previous one and
- * the next entry, so all nodes that have applied the same entries have the same snapshot.
+ * the next entry, so all nodes that have applied the same entries have the same snapshot. The maps are persistent,
+ * because copying 50,000 queues would cost more than the change itself.
  */
 public final class ClusterImage {
     public static final ClusterImage EMPTY = new ClusterEdit().image();

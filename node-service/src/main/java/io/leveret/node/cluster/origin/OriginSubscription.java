@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A subscription on its client's node. It survives leader changes, and has one {@link LeaderSession} per leader. Each
  * session numbers its deliveries from 1, while the subscriber sees a single sequence across all sessions. Deliveries
- * from an earlier session can no longer be settled.
+ * from an earlier session can no longer be settled. The single sequence identifies such stale acks without an epoch.
  *
  * <pre>
  * WAITING ──leader known──► OPENING ──opened──► OPEN

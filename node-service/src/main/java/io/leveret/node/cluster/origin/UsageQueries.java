@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queries every live data node for its clients' use of a queue, and serves such queries. When a node goes down or
- * restarts, its clients' usage is unknown, so that moment counts as a use of every queue.
+ * restarts, its clients' usage is unknown, so that moment counts as a use of every queue. A node that keeps failing
+ * thus postpones every expiry. Replicating the set of consumers instead would miss gets and declarations that cannot
+ * reach the leader.
  *
  * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. At most {@link #MAX_ROUND_SIZE}
  * queries are in flight, no matter how many queues expire while a node is unresponsive.

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects whether the process at the other end of a broken link has exited, in which case its host refuses connections
  * to its port. This is much faster than waiting for net_ticktime. A host that does not respond at all is inconclusive.
- * Runs on each link's executor.
+ * A firewall that rejects connections causes a needless failover but no loss, because epochs fence the old leader. Runs
+ * on each link's executor.
  */
 final class PeerExitDetector implements PeerListener {
     /** When a process exits, its connections may break shortly before its port closes, so the probe is retried. */

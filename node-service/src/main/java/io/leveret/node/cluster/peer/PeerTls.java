@@ -13,7 +13,8 @@ import javax.net.ssl.SSLParameters;
 
 /**
  * Mutual TLS for links. Both nodes present a certificate from the cluster's CA, and the accepting node's certificate
- * must match the host name that was dialled. The cluster secret handshake then runs inside TLS.
+ * must match the host name that was dialled. The cluster secret handshake then runs inside TLS, because clients may
+ * hold certificates from the same CA.
  *
  * @param contextSupplier supplies the current context for each new connection; must be thread-safe
  * @param handshakeExecutor runs the handshake computations

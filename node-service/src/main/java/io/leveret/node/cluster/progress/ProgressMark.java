@@ -6,7 +6,7 @@ import io.leveret.node.broker.message.RecordWriter;
 /**
  * A version number for the contents of a data directory, used to detect rollbacks. It is written to disk before any
  * peer sees it. So if a peer has recorded a higher mark than the directory has, then the directory was rolled back, or
- * the node has run with another directory since.
+ * the node has run with another directory since. The Raft index would not do, because messages do not advance it.
  *
  * @param count incremented whenever a peer requests the mark and the journal or the metadata has changed
  */

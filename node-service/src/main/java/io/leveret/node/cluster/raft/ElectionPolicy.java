@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * own log says about its membership, because an interrupted configuration change may need that vote (Ongaro,
  * "Consensus: Bridging Theory and Practice", section 4.1). In Ratis, a joining node refuses to vote, and a leaving node
  * shuts down at its first election, which leaves a two-node cluster permanently leaderless. This class therefore lets
- * every node vote, but only voters become candidates. Thread-safe.
+ * every node vote, but only voters become candidates. Ratis listeners would add an interruptible step and no safety. If
+ * two nodes shrink to one, and that one crashes before it stores the change, it still needs force_boot. Thread-safe.
  */
 final class ElectionPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionPolicy.class);

@@ -23,7 +23,8 @@ import java.util.concurrent.ExecutionException;
  * stored -> start under the new name -> the vote moves to that name -> RenameNode -> deleted
  * </pre>
  *
- * <p>The journal is unaffected, because it identifies nodes by number.
+ * <p>The journal is unaffected, because it identifies nodes by number. Renaming all nodes offline would require
+ * rewriting their logs identically.
  */
 public final class NodeRenamer {
     private NodeRenamer() {}

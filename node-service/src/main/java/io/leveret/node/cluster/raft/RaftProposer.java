@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  *                                         '--(deadline)--> failed, outcome unknown
  * </pre>
  *
- * <p>Retries are safe, because the state machine deduplicates proposals by number. Runs on the metadata worker thread,
- * but {@link #propose} and {@link #onApplied} are thread-safe.
+ * <p>Retries are safe, because the state machine deduplicates proposals by number. The Ratis client is bypassed: its
+ * ordered calls fail together, its blocking calls hold a thread each, and its retry cache is missing from snapshots.
+ * Runs on the metadata worker thread, but {@link #propose} and {@link #onApplied} are thread-safe.
  */
 final class RaftProposer {
     /** Maximum number of proposals in flight. Lower than the number of results kept per node for deduplication. */

@@ -12,7 +12,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilte
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** Mutual TLS for Raft. Each new connection uses the certificates that were loaded most recently. */
+/**
+ * Mutual TLS for Raft. Each new connection uses the certificates that were loaded most recently. The server gets a JDK
+ * context, because that of Ratis would keep the CAs from its start. Ratis builds the clients itself, on its bundled
+ * netty-tcnative.
+ */
 final class RaftTls {
     private RaftTls() {}
 

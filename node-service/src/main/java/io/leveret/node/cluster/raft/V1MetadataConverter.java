@@ -23,9 +23,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Converts the Raft log and snapshot from storage format 1 to the current format. Terms, votes and entry indexes are
- * preserved, so Raft still decides which entries are committed. {@code V1MetadataRules} defines how old commands are
- * applied. This class writes segments with the Ratis implementation classes, until Ratis offers an API to rewrite a
- * closed log. Not thread-safe.
+ * preserved, so Raft still decides which entries are committed. Replacing each log by a snapshot would make nodes
+ * disagree, because logs end differently after a crash. {@code V1MetadataRules} defines how old commands are applied.
+ * This class writes segments with the Ratis implementation classes, until Ratis offers an API to rewrite a closed log.
+ * Not thread-safe.
  */
 public final class V1MetadataConverter {
     private static final int PREALLOC_BYTES = 1 << 20;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recovers all replicas from the journal in a single pass over its streams. A replica keeps every readable record. If
  * some records are unreadable, it is marked as corrupt: it may lack messages, or contain messages that were already
- * settled. The other replicas of the queue repair this. Single-use, and not thread-safe.
+ * settled. The other replicas of the queue repair this. Emptying a corrupt replica instead would let one bad byte
+ * destroy the only copy of a queue. Single-use, and not thread-safe.
  */
 final class JournalRecovery implements RecoveryVisitor {
     private record RecoveredStream(ReplicaState state, ReplicaCheckpoint.@Nullable Restored restored) {}

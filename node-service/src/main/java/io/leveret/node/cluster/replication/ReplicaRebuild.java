@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * A recovered replica has lost whatever was only in memory, but other nodes rely on that data for the rest of the
  * epoch: a mirror may be joining the in-sync set on the basis of its acks, and the ids of a leader's lost events must
  * not be reused. The replica therefore only returns to service in a later epoch, and loses its in-sync status. A mirror
- * gets no new epoch while its leader keeps running, so it is replaced by a new generation instead. Owned by the queue's
- * executor.
+ * gets no new epoch while its leader keeps running, so it is replaced by a new generation instead. A sole replica is
+ * not rebuilt forever, because each time it would confirm publishes and fail again. Owned by the queue's executor.
  */
 final class ReplicaRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRebuild.class);

@@ -32,8 +32,8 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * A single import of definitions, which is planned without side effects and may then be applied. It adds and replaces
- * objects but never deletes any. At most {@value #MAX_IN_FLIGHT} metadata changes are in flight at a time. Blocking,
- * and not thread-safe.
+ * objects but never deletes any. At most {@value #MAX_IN_FLIGHT} metadata changes are in flight at a time. A single
+ * Raft entry would make it atomic, but would hold up failovers. Blocking, and not thread-safe.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);

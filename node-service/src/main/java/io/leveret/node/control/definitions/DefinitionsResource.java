@@ -17,7 +17,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** HTTP endpoints that export and import definitions. See {@code docs/reference/definitions.md}. */
+/**
+ * HTTP endpoints that export and import definitions. An import responds only when it is complete, because RabbitMQ's
+ * clients do not poll. See {@code docs/reference/definitions.md}.
+ */
 public final class DefinitionsResource {
     private final ResourceContext resources;
 

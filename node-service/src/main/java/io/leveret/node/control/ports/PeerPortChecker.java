@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the four inter-node ports of a peer. Uses new connections, because established ones keep working after a
- * certificate has expired or is no longer trusted. The control API accepts both TLS and plain HTTP, so it reveals
- * whether the peer has TLS enabled and uses the same secret. {@code tls} is null without inter-node TLS. Thread-safe.
+ * certificate has expired or is no longer trusted. Besides, only one of two nodes opens their link, and Ratis and
+ * Hazelcast only log why a connection fails. The control API accepts both TLS and plain HTTP, so it reveals whether the
+ * peer has TLS enabled and uses the same secret. {@code tls} is null without inter-node TLS. Thread-safe.
  */
 record PeerPortChecker(
         NodeName self, MemberAddress peer, @Nullable TlsMaterial tls) {

@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's copy of the timeline, the cluster's audit and event log (see docs/operating/timeline.md). It is not
- * stored in Raft, so it accepts entries without a majority, and its failures never affect the broker. Thread-safe.
- * Callers that must not block queue their work for a worker thread, up to {@link #MAX_QUEUED_TASKS} tasks.
+ * stored in Raft, so it accepts entries without a majority, and its failures never affect the broker. It also needs no
+ * feature flag and cannot bloat a snapshot, but a node that dies right after a change leaves no entry for it.
+ * Thread-safe. Callers that must not block queue their work for a worker thread, up to {@link #MAX_QUEUED_TASKS} tasks.
  * {@link TimelineLog} limits the number of entries held.
  */
 public final class Timeline implements AutoCloseable {

@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Groups queues with identical attributes for the UI's queue list, without querying any queue. Deterministic. */
+/**
+ * Groups queues with identical attributes for the UI's queue list, without querying any queue. The admin rates each
+ * group once. A cache of the whole list would be stale exactly when a node fails. Deterministic.
+ */
 public final class QueueGroups {
     private QueueGroups() {}
 

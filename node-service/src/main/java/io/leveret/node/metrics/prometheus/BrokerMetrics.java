@@ -24,7 +24,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Collects the metrics of a running broker from local state, so it works without a Raft majority. Thread-safe. */
+/**
+ * Collects the metrics of a running broker from local state, so it works without a Raft majority. Channels and queues
+ * count in plain fields that a scrape reads on their event loops: shared counters would slow every publish, and
+ * registered meters every declaration. A RabbitMQ metric without an equivalent is omitted, because a constant 0 would
+ * look healthy. Thread-safe.
+ */
 public final class BrokerMetrics {
     private final LocalStatistics localStats;
     private final MetadataStore store;

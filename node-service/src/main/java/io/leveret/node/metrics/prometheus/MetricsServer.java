@@ -19,9 +19,9 @@ import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
 
 /**
- * The HTTP servers for metrics. They are unauthenticated, so they share no threads or sockets with the control API. Not
- * thread-safe. Each port serves at most {@link #MAX_CONCURRENT_SCRAPES} concurrent requests and {@link #MAX_SOCKETS}
- * connections.
+ * The HTTP servers for metrics. They are unauthenticated, so they share no threads or sockets with the control API,
+ * which no filter mistake can then expose. Not thread-safe. Each port serves at most {@link #MAX_CONCURRENT_SCRAPES}
+ * concurrent requests and {@link #MAX_SOCKETS} connections.
  */
 public final class MetricsServer implements AutoCloseable {
     /** Limited because each scrape holds the statistics of all queues and channels in memory. Further requests wait. */

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a node from its cluster without losing mirrored messages. The node rejoins the cluster one last time, but
- * serves no clients:
+ * Removes a node from its cluster without losing mirrored messages. A stopped node cannot hand over its messages, and
+ * if scripts reset two of three nodes together, the third has no majority to remove them. The node therefore rejoins
+ * the cluster one last time, but serves no clients:
  *
  * <pre>
  * start -> wait until other nodes have its queues in sync -> hand over its leaders -> LeaveCluster -> give up its vote

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * this before it announces itself as up, so exchanges that clients have declared since the restart are never deleted.
  *
  * <p>Every process that is recorded as live must be proven to have exited: its node either connects from a new process,
- * or refuses connections. An unresponsive node may still be running, so the exchanges are then kept. Owned by one
- * executor.
+ * or refuses connections. An unresponsive node may still be running, so the exchanges are then kept. That is harmless,
+ * whereas a wrong deletion would take their bindings too. Owned by one executor.
  */
 public final class ClusterRestartDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestartDetector.class);

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * resulting {@link VoteEligibility}: see docs/operating/recovery.md. If this node turns out to belong to another
  * cluster, it waits until that cluster is serving, saves its own messages to files, and joins it.
  *
- * <p>The wait costs no availability, because the node could not serve without these peers. Blocking, and not
- * thread-safe except for {@link #onPeerContact} and {@link #startupReportFor}.
+ * <p>Only peers can detect a rollback, and an election would outrun any later check. The wait costs no availability,
+ * because the node could not serve without these peers. Blocking, and not thread-safe except for {@link #onPeerContact}
+ * and {@link #startupReportFor}.
  */
 public final class DataDirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryCheck.class);

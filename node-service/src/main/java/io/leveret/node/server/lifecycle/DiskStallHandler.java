@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends this node while its disk is stalled, so that its queues fail over to healthy nodes. No step needs the disk:
+ * Suspends this node while its disk is stalled, so that its queues fail over to healthy nodes. A process that is stuck
+ * in disk I/O can neither be killed nor make a planned move, so no step needs the disk:
  *
  * <pre>
  * the disk stalls   -> the node gives up Raft leadership, disconnects its clients, and notifies the other nodes

@@ -35,7 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the effects of force_boot while a broker runs: see docs/operating/recovery.md. Its thread checks once a
+ * Monitors the effects of force_boot while a broker runs: see docs/operating/recovery.md. Two forced sides are never
+ * merged, because both have issued the same epochs, and nothing says whose definitions win. The monitor checks once a
  * second:
  *
  * <pre>

@@ -7,7 +7,8 @@ import java.util.function.LongPredicate;
 /**
  * Keeps the message bodies of one replica, leader or mirror, within its share of the node's memory budget by evicting
  * bodies that are in the journal. The messages to be delivered next stay longest: a sweep starts at the oldest message,
- * retains as many as fit in half of the share, and evicts later ones.
+ * retains as many as fit in half of the share, and evicts later ones. LRU would keep exactly the bodies that are needed
+ * last.
  *
  * <p>Owned by the queue's executor. Each call does a bounded amount of work.
  */

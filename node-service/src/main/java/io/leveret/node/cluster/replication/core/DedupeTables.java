@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * duplicates  ids that are known only because the same publish is here under another id; no consumer settled them
  * </pre>
  *
- * A dead letter is recorded under its source queue instead of a channel. Dead letters arrive in any order, and their
- * entries are removed when the source reports them as settled.
+ * A duplicate's id is never reported as settled, or two replicas would drop each other's copy. A dead letter is
+ * recorded under its source queue instead of a channel. Dead letters arrive in any order, and their entries are removed
+ * when the source reports them as settled.
  *
  * <p>An entry is only valid while the replica has or has settled its message, which the caller must check. The tables
  * hold the unconfirmed publishes of all channels, those retained by a freeze, and up to {@link #MAX_RESENT_ENTRIES}

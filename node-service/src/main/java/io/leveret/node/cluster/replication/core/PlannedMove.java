@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prepares a leader to hand over to another in-sync replica. The ids of the delivered messages are passed to the next
- * leader, which flags only those as redelivered. See docs/internals/replication.md, "Planned move".
+ * leader, which flags only those as redelivered. A delivery watermark in every event would do the same at a constant
+ * cost to all queues. See docs/internals/replication.md, "Planned move".
  *
  * <pre>
  *            ┌─────────────── start ────────────────┐

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  *
  * <p>A {@link ReplicaRecord.Truncated} undoes events that were uncommitted when it was written. Each event is therefore
  * kept in memory, without its message, until a {@link ReplicaRecord.Committed} covers it. That affects the events that
- * were uncommitted before the restart, plus about {@link ReplicaState#COMMIT_RECORD_INTERVAL} more.
+ * were uncommitted before the restart, plus about {@link ReplicaState#COMMIT_RECORD_INTERVAL} more. A fixed undo depth
+ * would leave rolled-back messages in the queue.
  */
 public final class ReplicaRecovery {
     private static final Consumer<LiveMessage> NO_OP = entry -> {};

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * message is not journalled, but later records that refer to it are (Settled, Purged, Cut, SettledElsewhere). After a
  * restart, a transient message is therefore unknown if it was live, and known if it was settled. {@code epochEnds} and
  * {@code dedupe} may lack the last transient messages. This is harmless: a restarted replica is not in sync, so
- * its messages are compared by id, and publishes that it lacks are accepted again in order.
+ * its messages are compared by id, and publishes that it lacks are accepted again in order. Journalling transient
+ * publishes would double the bytes of a queue that asked for no persistence.
  *
  * <p>Every event's id counts as known, even if the event published no message, or each settlement would leave a gap in
  * the set. Events that only discard state (a floor, a channel close, a thaw) take effect when they are committed, and

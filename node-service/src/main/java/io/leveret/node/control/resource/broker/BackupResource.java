@@ -31,7 +31,11 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Routes that back up a queue's messages page by page, and restore them. Only the operator's CLI may call them. */
+/**
+ * Routes that back up a queue's messages page by page, and restore them. Only the operator's CLI may call them. Copying
+ * journals would duplicate each message per mirror and tie the backup to the node names. Consuming and requeueing would
+ * miss unacked messages, and flag the others as redelivered.
+ */
 public final class BackupResource {
     /** Message bodies larger than this are split into parts of this size, which are read in separate requests. */
     private static final int PART_BYTES = 16 << 20;
