@@ -1,4 +1,4 @@
-/** Moves messages from one queue to others on an operator's request: see docs/operating/management-ui.md. */
+/** Moves messages from one queue to others on an operator's request: see docs/operating/messages.md. */
 @NullMarked
 package io.leveret.node.broker.move;
 

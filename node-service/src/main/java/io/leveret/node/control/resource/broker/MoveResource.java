@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Routes that move, dead-letter and requeue a queue's messages: see docs/operating/management-ui.md. */
+/** Routes that move, dead-letter and requeue a queue's messages: see docs/operating/messages.md. */
 public final class MoveResource {
     private static final String NO_OWNER = "";
     private static final String AUTHOR = "author";
