@@ -1,14 +1,17 @@
 package io.leveret.node;
 
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
-import com.rabbitmq.client.GetResponse;
-import com.rabbitmq.client.MessageProperties;
-import java.io.IOException;
+import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.client.ClientSettings;
+import io.leveret.node.amqp.client.RemoteBrokerConnection;
+import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.amqp.wire.ConfirmMethod;
+import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.Property;
+import io.leveret.node.runtime.SystemClock;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -25,51 +28,53 @@ record TrainingClients(String host, List<Integer> ports, String password) {
     private static final int CONFIRMS_PER_ROUND = 8;
     private static final int ROUNDS_PER_NEW_QUEUE = 4;
     private static final int BODY_BYTES = 900;
-    private static final long TIMEOUT_MILLIS = 120_000;
+    private static final int CONNECT_MILLIS = 60_000;
+    private static final byte[] TRANSIENT = encodeProperties(1);
+    private static final byte[] PERSISTENT = encodeProperties(2);
 
     /** Queue name prefix that the mirroring policy matches. */
     private static final String QUEUE = "training";
 
     /** Publishes and consumes messages in batches. The queue's leader is on the first node. */
-    void runBatched(int messages) throws IOException, TimeoutException, InterruptedException {
+    void runBatched(int messages) throws ClientException, TimeoutException, InterruptedException {
         for (int round = 0; round < Math.max(PLACEMENTS, messages / (BATCHES_PER_ROUND * BATCH_SIZE)); round++) {
-            try (Connection publisherConn = connect(round % 2);
-                    Connection consumerConn = connect(round / 2 % 2)) {
+            try (RemoteBrokerConnection publisherConn = connect(round % 2);
+                    RemoteBrokerConnection consumerConn = connect(round / 2 % 2)) {
                 publishAndConsume(
                         openPublisher(publisherConn, QUEUE),
-                        consumerConn.createChannel(),
+                        new TrainingChannel(consumerConn),
                         messages < BATCHES_PER_ROUND * BATCH_SIZE ? 1 : BATCHES_PER_ROUND);
             }
         }
     }
 
     /** Runs rounds in which a client connects, declares its queues, and waits for each confirm. */
-    void runSynchronous(int rounds) throws IOException, TimeoutException, InterruptedException {
+    void runSynchronous(int rounds) throws ClientException, TimeoutException, InterruptedException {
         for (int round = 0; round < rounds; round++) {
-            try (Connection connection = connect(round % ports.size())) {
-                Channel channel = openPublisher(connection, QUEUE);
-                channel.queueDelete(declareExclusiveQueue(channel, "reply." + round));
+            try (RemoteBrokerConnection connection = connect(round % ports.size())) {
+                TrainingChannel channel = openPublisher(connection, QUEUE);
+                deleteQueue(channel, declareExclusiveQueue(channel, "reply." + round));
                 // This queue is deleted when its connection closes.
-                channel.basicConsume(declareExclusiveQueue(channel, "all.*.#"), true, (tag, delivery) -> {}, tag -> {});
+                channel.consume(declareExclusiveQueue(channel, "all.*.#"), true);
                 for (int i = 0; i < CONFIRMS_PER_ROUND; i++) {
                     publishAndGet(channel, QUEUE);
                 }
                 if (round % ROUNDS_PER_NEW_QUEUE == 0) {
                     String queue = QUEUE + round;
                     publishAndGet(openPublisher(connection, queue), queue);
-                    channel.queueDelete(queue);
+                    deleteQueue(channel, queue);
                 }
             }
         }
     }
 
     /** Publishes across a failover. {@code crash} must stop the first node. */
-    void runFailover(Runnable crash) throws IOException, TimeoutException, InterruptedException {
-        try (Connection publisherConn = connect(1);
-                Connection consumerConn = connect(2)) {
-            Channel publisher = openPublisher(publisherConn, QUEUE);
-            Channel consumer = consumerConn.createChannel();
-            consumer.basicConsume(QUEUE, true, (tag, delivery) -> {}, tag -> {});
+    void runFailover(Runnable crash) throws ClientException, TimeoutException, InterruptedException {
+        try (RemoteBrokerConnection publisherConn = connect(1);
+                RemoteBrokerConnection consumerConn = connect(2)) {
+            TrainingChannel publisher = openPublisher(publisherConn, QUEUE);
+            TrainingChannel consumer = new TrainingChannel(consumerConn);
+            consumer.consume(QUEUE, true);
             publish(publisher, QUEUE);
             crash.run();
             for (int i = 0; i < CONFIRMS_PER_ROUND; i++) {
@@ -78,71 +83,86 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         }
     }
 
-    private Connection connect(int node) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost(host);
-        factory.setPort(ports.get(node));
-        factory.setPassword(password);
-        factory.setAutomaticRecoveryEnabled(false);
-        return factory.newConnection();
+    private RemoteBrokerConnection connect(int node) throws ClientException {
+        ClientSettings settings = new ClientSettings(
+                host, ports.get(node), "/", "guest", password, List.of("PLAIN"), 0, 0, 0, CONNECT_MILLIS, null);
+        return RemoteBrokerConnection.open(settings, "training", BODY_BYTES + BATCH_SIZE, new SystemClock());
     }
 
-    private static Channel openPublisher(Connection connection, String queue) throws IOException {
-        Channel channel = connection.createChannel();
-        channel.queueDeclare(queue, true, false, false, null);
-        channel.queueBind(queue, "amq.direct", queue);
-        channel.confirmSelect();
+    private static TrainingChannel openPublisher(RemoteBrokerConnection connection, String queue)
+            throws ClientException {
+        TrainingChannel channel = new TrainingChannel(connection);
+        channel.call(new QueueMethod.Declare(queue, false, true, false, false, false, Map.of()));
+        channel.call(new QueueMethod.Bind(queue, "amq.direct", queue, false, Map.of()));
+        channel.call(new ConfirmMethod.Select(false));
         return channel;
     }
 
-    private static String declareExclusiveQueue(Channel channel, String key) throws IOException {
-        String queue = channel.queueDeclare().getQueue();
-        channel.queueBind(queue, "amq.topic", key);
+    private static String declareExclusiveQueue(TrainingChannel channel, String key) throws ClientException {
+        QueueMethod.Declare request = new QueueMethod.Declare("", false, false, true, true, false, Map.of());
+        String queue = ((QueueMethod.DeclareOk) channel.call(request)).queue();
+        channel.call(new QueueMethod.Bind(queue, "amq.topic", key, false, Map.of()));
         return queue;
     }
 
+    private static void deleteQueue(TrainingChannel channel, String queue) throws ClientException {
+        channel.call(new QueueMethod.Delete(queue, false, false, false));
+    }
+
     /** Publishes and waits for the confirm. A nack is ignored, because it warms up the JIT just as well. */
-    private static void publish(Channel channel, String queue)
-            throws IOException, TimeoutException, InterruptedException {
-        channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[BODY_BYTES]);
-        channel.waitForConfirms(TIMEOUT_MILLIS);
+    private static void publish(TrainingChannel channel, String queue)
+            throws ClientException, TimeoutException, InterruptedException {
+        channel.publish(new Message("", queue, PERSISTENT, new byte[BODY_BYTES], true));
+        channel.awaitConfirms();
     }
 
-    private static void publishAndGet(Channel channel, String queue)
-            throws IOException, TimeoutException, InterruptedException {
+    private static void publishAndGet(TrainingChannel channel, String queue)
+            throws ClientException, TimeoutException, InterruptedException {
         publish(channel, queue);
-        GetResponse response = channel.basicGet(queue, false);
-        if (response != null) {
-            channel.basicAck(response.getEnvelope().getDeliveryTag(), false);
+        if (channel.call(new BasicMethod.Get(queue, false)) instanceof BasicMethod.GetOk response) {
+            channel.acknowledge(response.deliveryTag(), false);
         }
     }
 
-    private static void publishAndConsume(Channel publisher, Channel consumer, int batches)
-            throws IOException, TimeoutException, InterruptedException {
-        consumer.basicQos(BATCH_SIZE);
-        CountDownLatch delivered = new CountDownLatch(batches * BATCH_SIZE);
-        consumer.basicConsume(
-                QUEUE,
-                (tag, delivery) -> {
-                    long deliveryTag = delivery.getEnvelope().getDeliveryTag();
-                    if (deliveryTag % ACK_BATCH_SIZE == 0) {
-                        consumer.basicAck(deliveryTag, true);
-                    }
-                    delivered.countDown();
-                },
-                tag -> {});
+    /** Consumes each batch while the next one is being published, so that the node handles both concurrently. */
+    private static void publishAndConsume(TrainingChannel publisher, TrainingChannel consumer, int batches)
+            throws ClientException, TimeoutException, InterruptedException {
+        consumer.call(new BasicMethod.Qos(0, BATCH_SIZE, false));
+        consumer.consume(QUEUE, false);
         for (int batch = 0; batch < batches; batch++) {
-            for (int i = 0; i < BATCH_SIZE; i++) {
-                publisher.basicPublish(
-                        batch % 2 == 0 ? "amq.direct" : "",
-                        QUEUE,
-                        batch == 1 ? MessageProperties.BASIC : MessageProperties.PERSISTENT_BASIC,
-                        new byte[BODY_BYTES + i]);
+            publishBatch(publisher, batch % 2 == 0 ? "amq.direct" : "", batch != 1);
+            if (batch > 0) {
+                consumeBatch(consumer);
             }
-            publisher.waitForConfirmsOrDie(TIMEOUT_MILLIS);
+            if (!publisher.awaitConfirms()) {
+                throw new IllegalStateException("a warm-up message was nacked");
+            }
         }
-        if (!delivered.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-            throw new TimeoutException("timed out waiting for the warm-up messages");
+        consumeBatch(consumer);
+    }
+
+    private static void publishBatch(TrainingChannel publisher, String exchange, boolean isPersistent) {
+        byte[] properties = isPersistent ? PERSISTENT : TRANSIENT;
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            publisher.publish(new Message(exchange, QUEUE, properties, new byte[BODY_BYTES + i], isPersistent));
         }
+    }
+
+    private static void consumeBatch(TrainingChannel consumer)
+            throws ClientException, TimeoutException, InterruptedException {
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            long tag = consumer.awaitDelivery();
+            if (tag % ACK_BATCH_SIZE == 0) {
+                consumer.acknowledge(tag, true);
+            }
+        }
+    }
+
+    private static byte[] encodeProperties(int deliveryMode) {
+        return MessageProperties.builder()
+                .text(Property.CONTENT_TYPE, "application/octet-stream")
+                .deliveryMode(deliveryMode)
+                .priority(0)
+                .toBytes();
     }
 }

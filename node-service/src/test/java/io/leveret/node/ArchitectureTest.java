@@ -93,9 +93,6 @@ class ArchitectureTest {
                             row.getValue().stream().map(name -> ROOT + name).toArray(String[]::new);
                     noClasses()
                             .that(resideInAPackage("io.leveret.node..").and(not(resideInAnyPackage(homes))))
-                            // It is a client of its own nodes.
-                            .and()
-                            .doNotBelongToAnyOf(TrainingClients.class)
                             .should()
                             .dependOnClassesThat(resideInAPackage(row.getKey()))
                             .allowEmptyShould(true)

@@ -134,11 +134,16 @@ public final class ClientChannel implements AutoCloseable {
     }
 
     /** Sends a mandatory publish if the channel is open. Never blocks, so callers must limit {@link #unsentBytes}. */
-    public synchronized void publish(Message message) {
+    public void publish(Message message) {
+        publish(message, true);
+    }
+
+    /** Like {@link #publish(Message)}, but sets the mandatory flag only if requested. */
+    public synchronized void publish(Message message, boolean isMandatory) {
         if (failure != null) {
             return;
         }
-        Method method = new BasicMethod.Publish(message.exchange(), message.routingKey(), true, false);
+        Method method = new BasicMethod.Publish(message.exchange(), message.routingKey(), isMandatory, false);
         unsentBytes.addAndGet(message.memoryBytes());
         connection.enqueueWrite(socket -> {
             if (!isAbandoned) {
