@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.2</version>
+    <version>4.1.3</version>
     <relativePath/>
   </parent>
   <groupId>io.leveret</groupId>
@@ -41,8 +41,12 @@
     <java.version>17</java.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Boot's own choice, 4.2.19, was published without the linux-x86_64 epoll library. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- The time of all entries in the jars, so that the same sources and JDK give the same bytes. -->
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Tomcat, Jackson and Netty parse untrusted input, so they get newer patch releases than Spring Boot's. -->
+    <tomcat.version>11.0.30</tomcat.version>
+    <jackson-bom.version>3.1.9</jackson-bom.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- Boot manages 5.5; 5.7 is the line whose open-source behaviour was tried for this project. -->
     <hazelcast.version>5.7.0</hazelcast.version>
     <!-- RatisInternals reaches private parts of this version. -->
@@ -51,25 +55,25 @@
     <!-- Persistent maps: a change to a definition copies a path, not the map. -->
     <pcollections.version>4.0.2</pcollections.version>
     <!-- Lock-free queues between event loops; the same code Netty shades. -->
-    <jctools.version>4.0.5</jctools.version>
+    <jctools.version>4.0.7</jctools.version>
     <!-- Matches the regular expressions of users in linear time, so that none can hold a thread. -->
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <!-- Decrypts private keys: Java 17 reads neither OpenSSL's traditional form nor PKCS #8 with Triple DES. -->
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <!-- The LDAP client. Of its licences, Leveret takes Apache 2.0. -->
-    <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
+    <unboundid-ldapsdk.version>7.0.7</unboundid-ldapsdk.version>
     <!-- Parses and verifies OAuth 2 tokens. -->
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <!-- Connects shovels with other brokers, and is a client in tests. -->
-    <amqp-client.version>5.28.0</amqp-client.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <!-- RabbitMQ's Java client, only for tests. -->
+    <amqp-client.version>5.39.0</amqp-client.version>
     <!-- RabbitMQ's client of the HTTP API, for tests. This line was made for RabbitMQ 3. -->
     <rabbitmq-http-client.version>5.2.0</rabbitmq-http-client.version>
     <!-- Newer than the one that Spring Boot manages, for the browsers of today. -->
     <selenium.version>4.52.0</selenium.version>
     <!-- Carries Helm as a native library, so that the test of the chart needs no program. -->
-    <helm-java.version>0.0.15</helm-java.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <archunit.version>1.4.1</archunit.version>
+    <helm-java.version>0.0.21</helm-java.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- Last Error Prone that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -79,12 +83,12 @@
     <checkstyle.version>12.3.1</checkstyle.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
     <!-- Builds the package for Debian in Java, so that the build needs no dpkg. -->
-    <jdeb.version>1.14</jdeb.version>
+    <jdeb.version>1.15</jdeb.version>
     <!-- Builds the RPM in Java, so that the build needs no rpmbuild. -->
-    <rpm-plugin.version>1.12.0</rpm-plugin.version>
+    <rpm-plugin.version>1.13.0</rpm-plugin.version>
     <!-- Last one that runs on Maven 3.8. -->
     <license-plugin.version>2.7.1</license-plugin.version>
-    <jacoco.version>0.8.13</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <!-- Which tests run: see test-plan.txt in test-support. -->
     <tier>short</tier>
   </properties>
@@ -119,6 +123,46 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <!-- For the executable jars of the node and the admin. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <executions>
+            <execution>
+              <!-- Otherwise a jar would keep its old libraries when only a version in this file changes. -->
+              <id>delete-outdated-jar</id>
+              <phase>prepare-package</phase>
+              <goals><goal>run</goal></goals>
+              <configuration>
+                <target>
+                  <dependset>
+                    <srcfilelist dir="${project.parent.basedir}" files="pom.xml"/>
+                    <targetfileset dir="${project.build.directory}" includes="*.jar" erroronmissingdir="false"/>
+                  </dependset>
+                </target>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- Spring Boot's plugin also sets the jar file's own modification time to outputTimestamp. This restores the
+                   build time, by which bin/leveret, the launchers and the system tests detect a new build. -->
+              <id>restore-build-time</id>
+              <phase>package</phase>
+              <goals><goal>run</goal></goals>
+              <configuration>
+                <target>
+                  <touch>
+                    <fileset dir="${project.build.directory}" includes="*.jar.original" erroronmissingdir="false"/>
+                    <globmapper from="*.original" to="${project.build.directory}/*"/>
+                  </touch>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -215,7 +259,6 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
-        <jacoco.skip>true</jacoco.skip>
       </properties>
       <build>
         <plugins>
@@ -229,6 +272,34 @@
                   <compilerArgs combine.self="override"><arg>-Xlint:all,-processing,-serial</arg></compilerArgs>
                   <annotationProcessorPaths combine.self="override"/>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- Writes each module's unit test coverage to target/site/jacoco. No minimum is enforced. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><includes><include>io.leveret.*</include></includes></configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals><goal>report</goal></goals>
+                <!-- leveret-junit has the node and the CLI as resources. -->
+                <configuration><excludes><exclude>**/*.jar</exclude></excludes></configuration>
               </execution>
             </executions>
           </plugin>

@@ -53,6 +53,7 @@
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration><mainClass>io.leveret.admin.AdminApplication</mainClass></configuration>
       </plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -51,7 +51,7 @@
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
     <dependency>
-      <groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId>
+      <groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope>
       <!-- Codecs for compression, Protobuf and JBoss Marshalling. -->
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec</artifactId></exclusion></exclusions>
     </dependency>
@@ -70,6 +70,7 @@
           <excludeGroupIds>com.google.errorprone</excludeGroupIds>
         </configuration>
       </plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

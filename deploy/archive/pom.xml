@@ -15,6 +15,9 @@
     <top>${project.basedir}/../..</top>
     <legal>${project.build.directory}/legal</legal>
     <manual>${project.build.directory}/manual</manual>
+    <!-- Files keep their real times, by which bin/leveretctl detects that its class data archive is out of date.
+         A single character disables the fixed time. -->
+    <project.build.outputTimestamp>-</project.build.outputTimestamp>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>

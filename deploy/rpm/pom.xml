@@ -14,6 +14,9 @@
   <properties>
     <top>${project.basedir}/../..</top>
     <launch>/usr/share/leveret/bin/launch</launch>
+    <!-- The version of a snapshot has the real build time, so that a later build is an upgrade.
+         A single character disables the fixed time. -->
+    <project.build.outputTimestamp>-</project.build.outputTimestamp>
   </properties>
   <dependencies>
     <!-- Maven builds it first. -->
