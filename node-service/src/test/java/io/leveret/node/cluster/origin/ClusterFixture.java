@@ -53,6 +53,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,28 +70,37 @@ final class ClusterFixture implements AutoCloseable {
     private final Path root;
     private final JournalSettings journalSettings;
     private final long bodyBytesMax;
-    long tickMillis;
+    long tickMillis = 20;
     long publishDeadlineMillis = 20_000;
     long mirrorDeadlineMillis = 30_000;
 
     ClusterFixture(Path directory, String... names) throws IOException {
-        this(directory, 20, names);
+        this(directory, cluster -> {}, names);
     }
 
     ClusterFixture(Path directory, long tickMillis, String... names) throws IOException {
-        this(directory, JournalSizes.STANDARD, 256 << 20, tickMillis, names);
+        this(directory, JournalSizes.STANDARD, 256 << 20, cluster -> cluster.tickMillis = tickMillis, names);
+    }
+
+    /** @param timers changes the timers before the nodes start */
+    ClusterFixture(Path directory, Consumer<ClusterFixture> timers, String... names) throws IOException {
+        this(directory, JournalSizes.STANDARD, 256 << 20, timers, names);
     }
 
     ClusterFixture(Path directory, JournalSettings journalSettings, long bodyBytesMax, String... names)
             throws IOException {
-        this(directory, journalSettings, bodyBytesMax, 20, names);
+        this(directory, journalSettings, bodyBytesMax, cluster -> {}, names);
     }
 
     private ClusterFixture(
-            Path directory, JournalSettings journalSettings, long bodyBytesMax, long tickMillis, String... names)
+            Path directory,
+            JournalSettings journalSettings,
+            long bodyBytesMax,
+            Consumer<ClusterFixture> timers,
+            String... names)
             throws IOException {
         LoggedErrors.watch();
-        this.tickMillis = tickMillis;
+        timers.accept(this);
         this.root = directory;
         this.bodyBytesMax = bodyBytesMax;
         this.journalSettings = journalSettings;

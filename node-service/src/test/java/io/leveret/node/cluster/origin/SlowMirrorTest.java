@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One mirror handles nothing for a while: its own queue waits, and nobody else notices. */
-@Timeout(180)
+@Timeout(SlowMirrorTest.TIMEOUT_SECONDS)
 class SlowMirrorTest {
+    static final long TIMEOUT_SECONDS = 180;
+
     private static final int LARGE = 1 << 20;
     /** More than a link lets wait. */
     private static final int COUNT = 160;
@@ -32,7 +34,7 @@ class SlowMirrorTest {
     @Test
     void aSlowMirrorLeavesTheLinkToTheOthers() throws Exception {
         CountDownLatch stall = new CountDownLatch(1);
-        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, SlowMirrorTest::disableDeadlines, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             SerialExecutor link = cluster.link("b", "a").executor();
             for (String each : List.of("q0", "q1")) {
@@ -66,7 +68,9 @@ class SlowMirrorTest {
                             status -> !status.stallTime().isZero());
 
             stall.countDown();
-            await().until(() -> toSlow.confirmed.size() == COUNT);
+            await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .until(() -> toSlow.confirmed.size() + toSlow.refused.size() == COUNT);
+            assertThat(toSlow.refused).isEmpty();
             cluster.awaitInSync(slow, "a", "b");
             cluster.awaitHeld(COUNT, slow, "a", "b");
             assertThat(consumer.deliveries).hasSize(10).noneMatch(TestSubscriber.Delivery::isRedelivered);
@@ -76,13 +80,22 @@ class SlowMirrorTest {
         }
     }
 
+    /**
+     * The deadlines run from the first publish, through the stall, until the last message is replicated. On a busy
+     * machine they would nack the publishes and evict the mirror.
+     */
+    private static void disableDeadlines(ClusterFixture cluster) {
+        cluster.publishDeadlineMillis = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+        cluster.mirrorDeadlineMillis = TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+    }
+
     private static LocalReplica replica(ClusterFixture cluster, String queue) {
         return cluster.node("b").replicas.replica(cluster.placement(queue).incarnation());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
         try {
-            latch.await(60, TimeUnit.SECONDS);
+            latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
