@@ -37,7 +37,6 @@ import tools.jackson.databind.JsonNode;
  * much memory, and as many threads, file handles and files, as at the first such moment. To run it for hours, use {@code
  * -Dchurn.minutes=120 -Dchurn.round.seconds=600}.
  */
-@Tag("long")
 @Tag("load")
 @Order(Schedule.EARLY)
 class ChurnIT {
@@ -55,6 +54,13 @@ class ChurnIT {
 
     private static final long MIB = 1 << 20;
     private static final long MAX_HEAP_GROWTH = 24 * MIB;
+    /** Classes that are loaded late, such as when the node first leads Raft. */
+    private static final long WARM_UP_BYTES = 3 * MIB;
+    /** Bounded caches, such as Raft's log, grow with each queue until they are full. */
+    private static final long CACHED_BYTES_PER_QUEUE = 2 << 10;
+    /** With fewer queues after the first measurement, a leak could hide in the allowance. */
+    private static final long MIN_QUEUES = 300;
+
     private static final long MAX_RESIDENT_GROWTH = 64 * MIB;
     /** Pools start threads up to their size, and let them go when they are idle. */
     private static final int MAX_THREADS_GROWTH = 15;
@@ -78,11 +84,12 @@ class ChurnIT {
     private volatile boolean isOver;
 
     /** What one node needs. */
-    private record Need(Footprint memory, long threads, long handles, long files) {
+    private record Need(ClassHistogram heap, long residentBytes, long threads, long handles, long files) {
         static Need of(Cluster cluster, int node) throws Exception {
             Path process = Path.of("/proc/" + cluster.pid(node));
             return new Need(
-                    Footprint.of(cluster.pid(node)),
+                    ClassHistogram.of(cluster.pid(node)),
+                    Footprint.resident(cluster.pid(node)),
                     count(Files.list(process.resolve("task"))),
                     count(Files.list(process.resolve("fd"))),
                     count(Files.walk(cluster.data(node))));
@@ -94,16 +101,34 @@ class ChurnIT {
             }
         }
 
+        /**
+         * A short run handles too little data to reach {@link #MAX_HEAP_GROWTH}, so these limits follow the number of
+         * queues. They hold only for a node that has not restarted.
+         */
+        void checkNoLeak(Need before, long queues) {
+            long growth = heap.bytes() - before.heap.bytes();
+            Map<String, Long> leaked = heap.leakedSince(before.heap, Math.max(queues / 4, MIN_QUEUES / 2));
+            System.out.printf("after %d queues: %+,d bytes of heap, %s%n", queues, growth, leaked);
+            assertThat(growth)
+                    .as("heap growth after %d queues", queues)
+                    .isLessThan(WARM_UP_BYTES + queues * CACHED_BYTES_PER_QUEUE);
+            assertThat(leaked).as("objects that stay after %d queues", queues).isEmpty();
+        }
+
         void checkFlat(Need before, String node) {
-            assertThat(memory.heapBytes())
-                    .as("heap of %s", node)
-                    .isLessThan(before.memory.heapBytes() + MAX_HEAP_GROWTH);
-            assertThat(memory.residentBytes())
+            assertThat(heap.bytes()).as("heap of %s", node).isLessThan(before.heap.bytes() + MAX_HEAP_GROWTH);
+            assertThat(residentBytes)
                     .as("resident memory of %s", node)
-                    .isLessThan(before.memory.residentBytes() + MAX_RESIDENT_GROWTH);
+                    .isLessThan(before.residentBytes + MAX_RESIDENT_GROWTH);
             assertThat(threads).as("threads of %s", node).isLessThanOrEqualTo(before.threads + MAX_THREADS_GROWTH);
             assertThat(handles).as("handles of %s", node).isLessThanOrEqualTo(before.handles + MAX_HANDLES_GROWTH);
             assertThat(files).as("files of %s", node).isLessThanOrEqualTo(before.files + MAX_FILES_GROWTH);
+        }
+
+        @Override
+        public String toString() {
+            return "heap %d MiB, resident %d MiB, %d threads, %d handles, %d files"
+                    .formatted(heap.bytes() / MIB, residentBytes / MIB, threads, handles, files);
         }
     }
 
@@ -117,17 +142,25 @@ class ChurnIT {
             clients.forEach(Thread::start);
             try {
                 List<Need> first = List.of();
+                long firstQueues = 0;
+                long checkedQueues = 0;
                 Random random = new Random(SEED - 1);
                 Instant end = Instant.now().plus(TIME);
-                for (int round = 0; Instant.now().isBefore(end); round++) {
-                    disturb(cluster, random, Instant.now().plus(ROUND));
+                for (int round = 0; Instant.now().isBefore(end) || checkedQueues < MIN_QUEUES; round++) {
+                    disturb(cluster, random, round, Instant.now().plus(ROUND));
                     List<Need> now = measure(cluster);
                     System.out.printf(
                             "%s round %d: %d queues, %d messages confirmed, %d times interrupted; %s%n",
                             Instant.now(), round, queues.get(), confirmed.get(), interrupted.get(), now);
                     if (first.isEmpty()) {
                         first = now;
+                        firstQueues = queues.get();
+                        continue;
                     }
+                    long previousQueues = checkedQueues;
+                    checkedQueues = queues.get() - firstQueues;
+                    assertThat(checkedQueues).as("queues since the first round").isGreaterThan(previousQueues);
+                    now.get(0).checkNoLeak(first.get(0), checkedQueues);
                     for (int node = 1; node <= NODES; node++) {
                         now.get(node - 1).checkFlat(first.get(node - 1), Cluster.name(node));
                     }
@@ -142,12 +175,12 @@ class ChurnIT {
     }
 
     /** Changes the policy, and restarts nodes 2 and 3 in turn. Node 1 stays, so that a slow leak shows there. */
-    private static void disturb(Cluster cluster, Random random, Instant end) throws Exception {
+    private static void disturb(Cluster cluster, Random random, int round, Instant end) throws Exception {
         for (int step = 0; Instant.now().isBefore(end); step++) {
             cluster.policy("churn", "^churn", POLICIES.get(random.nextInt(POLICIES.size())));
             Pause.millis(10_000);
             if (step % STEPS_PER_RESTART == STEPS_PER_RESTART / 2) {
-                int node = 2 + step / STEPS_PER_RESTART % 2;
+                int node = 2 + (round + step / STEPS_PER_RESTART) % 2;
                 if (random.nextBoolean()) {
                     cluster.kill(node);
                 } else {

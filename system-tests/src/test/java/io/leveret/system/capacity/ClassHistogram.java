@@ -11,6 +11,13 @@ import java.util.TreeMap;
  * @param objects their number, by class name
  */
 record ClassHistogram(Map<String, Long> objects, long bytes) {
+    /**
+     * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five
+     * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay.
+     */
+    private static final String REMEMBERED =
+            "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey)";
+
     static ClassHistogram of(long pid) throws Exception {
         Map<String, Long> objects = new HashMap<>();
         long bytes = 0;
@@ -34,6 +41,13 @@ record ClassHistogram(Map<String, Long> objects, long bytes) {
         Map<String, Long> grown = new TreeMap<>(objects);
         grown.replaceAll((name, count) -> count - before.objects.getOrDefault(name, 0L));
         grown.values().removeIf(growth -> growth <= allowed);
+        return grown;
+    }
+
+    /** Like {@link #grownSince}, but only Leveret's own classes, without those of its bounded caches. */
+    Map<String, Long> leakedSince(ClassHistogram before, long allowed) {
+        Map<String, Long> grown = grownSince(before, allowed);
+        grown.keySet().removeIf(name -> !name.startsWith("io.leveret.") || name.matches(REMEMBERED));
         return grown;
     }
 }

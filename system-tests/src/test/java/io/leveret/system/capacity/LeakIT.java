@@ -47,13 +47,6 @@ class LeakIT {
     /** Allows for statistics. A leak would keep an object for each channel or for each connection. */
     private static final long MAX_OBJECTS_GROWTH = CONNECTIONS / 10;
 
-    /**
-     * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five
-     * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay.
-     */
-    private static final String REMEMBERED =
-            "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey)";
-
     private static final int MAX_HANDLES_GROWTH = 8;
 
     private static final AMQP.BasicProperties WRONG =
@@ -79,9 +72,7 @@ class LeakIT {
 
         /** The classes of which there are many more objects than before, with the growth. */
         Map<String, Long> grownSince(Held before) {
-            Map<String, Long> grown = objects.grownSince(before.objects, MAX_OBJECTS_GROWTH);
-            grown.keySet().removeIf(name -> !name.startsWith("io.leveret.") || name.matches(REMEMBERED));
-            return grown;
+            return objects.leakedSince(before.objects, MAX_OBJECTS_GROWTH);
         }
 
         private static long handles(long pid) throws IOException {
