@@ -90,7 +90,7 @@
     <license-plugin.version>2.7.1</license-plugin.version>
     <jacoco.version>0.8.16</jacoco.version>
     <!-- Which tests run: see test-plan.txt in test-support. -->
-    <tier>short</tier>
+    <selection>short</selection>
   </properties>
 
   <dependencyManagement>
@@ -167,7 +167,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><systemPropertyVariables><tier>${tier}</tier></systemPropertyVariables></configuration>
+        <configuration><systemPropertyVariables><selection>${selection}</selection></systemPropertyVariables></configuration>
       </plugin>
       <plugin>
         <!-- Scripts find the jars by a pattern, so those of another version must not stay beside them. -->
@@ -310,7 +310,7 @@
     <!-- The tiers of tests: docs/internals/testing.md. -->
     <profile>
       <id>ci</id>
-      <properties><tier>ci</tier></properties>
+      <properties><selection>ci</selection></properties>
     </profile>
     <profile>
       <id>example</id>
@@ -318,21 +318,16 @@
     </profile>
     <profile>
       <id>all</id>
-      <properties><tier>all</tier><admin.cds>true</admin.cds></properties>
+      <properties><selection>all</selection><admin.cds>true</admin.cds></properties>
       <modules><module>examples/spring-failover</module></modules>
     </profile>
 
-    <!-- Tests that are asked for by tag or by name run whatever their tier, and no others do. -->
-    <profile>
-      <id>by-tag</id>
-      <activation><property><name>groups</name></property></activation>
-      <properties><tier>all</tier></properties>
-    </profile>
+    <!-- A test that is selected by name runs whatever the plan says, and no others do. -->
     <profile>
       <id>by-test-name</id>
       <activation><property><name>test</name></property></activation>
       <properties>
-        <tier>all</tier>
+        <selection>all</selection>
         <it.test>none</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
@@ -341,25 +336,25 @@
       <id>by-system-test-name</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <tier>all</tier>
+        <selection>all</selection>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
 
-    <!-- Aliases of -Dgroups=TAG. -->
-    <profile><id>applications</id><properties><groups>applications</groups><tier>all</tier></properties></profile>
-    <profile><id>containers</id><properties><groups>containers</groups><tier>all</tier></properties></profile>
-    <profile><id>faults</id><properties><groups>faults</groups><tier>all</tier></properties></profile>
-    <profile><id>gallery</id><properties><groups>gallery</groups><tier>all</tier></properties></profile>
-    <profile><id>incident</id><properties><groups>incident</groups><tier>all</tier></properties></profile>
-    <profile><id>members</id><properties><groups>members</groups><tier>all</tier></properties></profile>
-    <profile><id>operator</id><properties><groups>operator</groups><tier>all</tier></properties></profile>
-    <profile><id>routing</id><properties><groups>routing</groups><tier>all</tier></properties></profile>
-    <profile><id>scripts</id><properties><groups>scripts</groups><tier>all</tier></properties></profile>
-    <profile><id>suites</id><properties><groups>suites</groups><tier>all</tier></properties></profile>
-    <profile><id>tools</id><properties><groups>tools</groups><tier>all</tier><hostile.stride>1</hostile.stride></properties></profile>
-    <profile><id>upgrade</id><properties><groups>upgrade</groups><tier>all</tier></properties></profile>
+    <!-- Aliases of -Dgroups=TAG, kept for existing commands. A new tag needs none. -->
+    <profile><id>applications</id><properties><groups>applications</groups><selection>all</selection></properties></profile>
+    <profile><id>containers</id><properties><groups>containers</groups><selection>all</selection></properties></profile>
+    <profile><id>faults</id><properties><groups>faults</groups><selection>all</selection></properties></profile>
+    <profile><id>gallery</id><properties><groups>gallery</groups><selection>all</selection></properties></profile>
+    <profile><id>incident</id><properties><groups>incident</groups><selection>all</selection></properties></profile>
+    <profile><id>members</id><properties><groups>members</groups><selection>all</selection></properties></profile>
+    <profile><id>operator</id><properties><groups>operator</groups><selection>all</selection></properties></profile>
+    <profile><id>routing</id><properties><groups>routing</groups><selection>all</selection></properties></profile>
+    <profile><id>scripts</id><properties><groups>scripts</groups><selection>all</selection></properties></profile>
+    <profile><id>suites</id><properties><groups>suites</groups><selection>all</selection></properties></profile>
+    <profile><id>tools</id><properties><groups>tools</groups><selection>all</selection><hostile.stride>1</hostile.stride></properties></profile>
+    <profile><id>upgrade</id><properties><groups>upgrade</groups><selection>all</selection></properties></profile>
   </profiles>
 </project>

@@ -41,7 +41,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <tier>${tier}</tier>
+            <selection>${selection}</selection>
             <admin.cds>${admin.cds}</admin.cds>
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>

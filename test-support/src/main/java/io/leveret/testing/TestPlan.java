@@ -1,123 +1,206 @@
 package io.leveret.testing;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.leveret.testing.PlanFile.Row;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides which tests a build runs, from {@code test-plan.txt} and the properties {@code tier}, {@code slice} and
- * {@code part}. It uses only the JDK, because {@code .ci/install} runs it before Maven. Thread-safe.
+ * Decides which tests a build runs. The property {@code selection} is {@code ci}, {@code all}, or a comma-separated
+ * list of {@code short}, {@code core} and rows of {@code test-plan.txt}. {@code ci} also reads {@code since} or {@code
+ * slice}, and {@code all} reads {@code part}. It uses only the JDK, because {@code .ci/selection} runs it before Maven.
+ * Thread-safe.
  */
 public final class TestPlan {
-    private static final String CORE = "core";
-    private static final Row UNLISTED = new Row("1", "short", "", List.of());
+    static final int PARTS = 8;
 
-    private final List<Row> rows;
-    private final Selection selection;
+    /** Stands for all tests without a row. */
+    private static final Row SHORT = new Row("short", 480, false, List.of());
 
-    /** @param test a class name, or {@code Class#case} for one of its methods or injected faults */
-    record Row(String part, String slice, String test, List<String> prerequisites) {}
+    private final PlanFile file;
+    private final Set<Row> selected = new LinkedHashSet<>();
+    private final List<String> report = new ArrayList<>();
 
-    private record Selection(String title, Predicate<Row> includes) {}
-
-    TestPlan(Properties properties, LongSupplier hash) {
-        rows = loadRows();
-        selection = select(properties, hash);
+    TestPlan(PlanFile file, Properties properties, GitHistory history, LongSupplier hash) {
+        this.file = file;
+        // Neither an IDE, which sets no selection, nor a choice of tags is restricted by the plan.
+        String selection = properties.containsKey("groups") ? "all" : properties.getProperty("selection", "all");
+        if (selection.equals("all")) {
+            selectAll(properties);
+        } else if (selection.equals("ci")) {
+            selectGate(properties, history, hash);
+        } else {
+            report.add(selection);
+            Stream.of(selection.split(",")).forEach(this::selectByName);
+        }
+        if (List.of(properties.getProperty("excludedGroups", "").split("[ ,|]+"))
+                .contains("long")) {
+            selected.removeIf(row -> !row.equals(SHORT) && row.isLong());
+        }
     }
 
     public static TestPlan ofThisBuild() {
-        return new TestPlan(System.getProperties(), SourceHash::value);
+        return new TestPlan(PlanFile.load(), System.getProperties(), new GitHistory(Path.of(".")), SourceHash::value);
     }
 
-    /** Prints a description of the selected tests, followed by their prerequisites, one per line. */
+    /** Prints a line with the selection as a list, a line with its prerequisites, and then a report for people. */
     public static void main(String[] args) {
-        TestPlan plan = ofThisBuild();
-        System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
-        plan.selected().flatMap(row -> row.prerequisites.stream()).distinct().forEach(System.out::println);
-    }
-
-    static List<Row> loadRows() {
-        try (InputStream file = Objects.requireNonNull(TestPlan.class.getResourceAsStream("/test-plan.txt"))) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .map(line -> List.of(line.split(" +")))
-                    .map(columns ->
-                            new Row(columns.get(0), columns.get(1), columns.get(2), columns.subList(3, columns.size())))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        TestPlan plan;
+        try {
+            plan = ofThisBuild();
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            System.exit(2);
+            return;
         }
+        System.out.println(names(plan.selected(), ","));
+        System.out.println(plan.selected.stream()
+                .flatMap(row -> row.prerequisites().stream())
+                .distinct()
+                .collect(Collectors.joining(" ")));
+        plan.report.forEach(System.out::println);
+        System.out.println("Source hash: " + SourceHash.value());
     }
 
-    private Selection select(Properties properties, LongSupplier hash) {
-        // An IDE sets no tier, and runs whatever the user selects.
-        String tier = properties.getProperty("tier", "all");
+    private void selectByName(String name) {
+        List<Row> rows = switch (name) {
+            case "short" -> List.of(SHORT);
+            case "core" -> file.rows().stream().filter(Row::isCore).toList();
+            default -> file.resolve(name);
+        };
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("the test plan has no row for '" + name + "'");
+        }
+        selected.addAll(rows);
+    }
+
+    private void selectAll(Properties properties) {
         String part = properties.getProperty("part");
-        if (tier.equals("short")) {
-            return new Selection("the short tests", UNLISTED::equals);
+        if (part == null) {
+            report.add("All tests");
+            selected.add(SHORT);
+            selected.addAll(file.rows());
+        } else {
+            selectNumbered("Part", part, parts());
         }
-        if (tier.equals("ci")) {
-            List<String> slices = numericValues(rows.stream().map(Row::slice));
-            String slice = properties.getProperty("slice", slices.get(Math.floorMod(hash.getAsLong(), slices.size())));
-            return new Selection(
-                    "the short tests, the core and " + title("slice", slice, slices),
-                    row -> List.of(UNLISTED.slice, CORE, slice).contains(row.slice));
-        }
-        return part == null
-                ? new Selection("all tests", row -> true)
-                : new Selection(
-                        title("part", part, numericValues(rows.stream().map(Row::part))), row -> row.part.equals(part));
     }
 
-    private static List<String> numericValues(Stream<String> column) {
-        return column.filter(value -> value.matches("\\d+")).distinct().toList();
+    private void selectGate(Properties properties, GitHistory history, LongSupplier hash) {
+        selectByName("short");
+        selectByName("core");
+        String slice = properties.getProperty("slice");
+        if (slice != null) {
+            selectNumbered("Slice", slice, slices());
+            return;
+        }
+        String since = properties.getProperty("since");
+        GateSelector selector = new GateSelector(file, hash.getAsLong());
+        GateSelector.Result gate = since == null
+                ? selector.select(history.latest(), GateSelector.RECENT_CHANGES)
+                : selector.select(history.since(since), Integer.MAX_VALUE);
+        gate.changed().stream().filter(file.rows()::contains).forEach(selected::add);
+        selected.addAll(gate.filler());
+        report.add("The gate");
+        reportIfAny("For the changes: ", gate.changed(), " ");
+        reportIfAny("For the remaining time: ", gate.filler(), " ");
+        reportIfAny("The changes select more than fits. To run the rest:\n  .ci/run only ", gate.deferred(), ",");
+        if (!gate.isBroadChangeCovered()) {
+            report.add("A change touches much of the tree. To test all of it:\n  .ci/run all");
+        }
     }
 
-    private static String title(String kind, String number, List<String> valid) {
-        if (!valid.contains(number)) {
+    private void reportIfAny(String label, List<Row> rows, String separator) {
+        if (!rows.isEmpty()) {
+            report.add(label + names(rows, separator));
+        }
+    }
+
+    private static String names(List<Row> rows, String separator) {
+        return rows.stream().map(Row::test).collect(Collectors.joining(separator));
+    }
+
+    private void selectNumbered(String kind, String number, List<List<Row>> choices) {
+        int index = number.matches("\\d{1,9}") ? Integer.parseInt(number) - 1 : -1;
+        if (index < 0 || index >= choices.size()) {
             throw new IllegalArgumentException(
-                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, valid.size()));
+                    "%s '%s' does not exist: choose 1 to %d".formatted(kind, number, choices.size()));
         }
-        return "%s %s of %d".formatted(kind, number, valid.size());
+        selected.addAll(choices.get(index));
+        report.add("%s %s of %d".formatted(kind, number, choices.size()));
+        reportIfAny("Tests: ", choices.get(index), " ");
     }
 
-    Stream<Row> selected() {
-        return rows.stream().filter(selection.includes);
+    /** Divides all tests into parts of about equal duration. The short tests are in the first. */
+    private List<List<Row>> parts() {
+        List<List<Row>> parts =
+                Stream.<List<Row>>generate(ArrayList::new).limit(PARTS).toList();
+        int[] costs = new int[PARTS];
+        Stream<Row> longestFirst = file.rows().stream()
+                .sorted(Comparator.comparingInt(Row::seconds).reversed());
+        for (Row row : Stream.concat(Stream.of(SHORT), longestFirst).toList()) {
+            int cheapest = IntStream.range(0, PARTS)
+                    .reduce((a, b) -> costs[b] < costs[a] ? b : a)
+                    .orElseThrow();
+            parts.get(cheapest).add(row);
+            costs[cheapest] += row.seconds();
+        }
+        return parts;
+    }
+
+    /** Divides the tests that the gate can add into consecutive slices, each of which fits into its budget. */
+    List<List<Row>> slices() {
+        List<List<Row>> slices = new ArrayList<>();
+        int remaining = 0;
+        for (Row row : file.rows()) {
+            if (!row.isCore() && !row.isLong()) {
+                if (row.seconds() > remaining) {
+                    slices.add(new ArrayList<>());
+                    remaining = PlanFile.BUDGET;
+                }
+                slices.get(slices.size() - 1).add(row);
+                remaining -= row.seconds();
+            }
+        }
+        return slices;
+    }
+
+    List<Row> selected() {
+        return List.copyOf(selected);
+    }
+
+    List<String> report() {
+        return List.copyOf(report);
     }
 
     /** Whether this build runs a test method. A row for the method takes precedence over the row for its class. */
     boolean includesMethod(String testClass, String method) {
-        return selection.includes.test(
-                findRow(testClass + "#" + method).or(() -> findRow(testClass)).orElse(UNLISTED));
+        return selected.contains(file.findRow(testClass + "#" + method)
+                .or(() -> file.findRow(testClass))
+                .orElse(SHORT));
     }
 
     /** Whether this build runs a {@code @TestFactory}. If it injects faults, at least one must be selected. */
     boolean includesFactory(String testClass, String method) {
-        List<Row> faults = rows.stream()
-                .filter(row -> row.test.matches(testClass + "#[A-Z_]+"))
+        List<Row> faults = file.rows().stream()
+                .filter(row -> row.test().matches(testClass + "#[A-Z_]+"))
                 .toList();
         return faults.isEmpty()
                 ? includesMethod(testClass, method)
-                : faults.stream().anyMatch(selection.includes);
+                : faults.stream().anyMatch(selected::contains);
     }
 
     /** Whether this build runs the test for an injected fault. Throws if the plan omits it, so none is overlooked. */
     public boolean includesFault(Class<?> testClass, Enum<?> fault) {
         String test = testClass.getSimpleName() + "#" + fault.name();
-        return selection.includes.test(
-                findRow(test).orElseThrow(() -> new IllegalStateException("add " + test + " to test-plan.txt")));
-    }
-
-    private Optional<Row> findRow(String test) {
-        return rows.stream().filter(row -> row.test.equals(test)).findFirst();
+        return selected.contains(
+                file.findRow(test).orElseThrow(() -> new IllegalStateException("add " + test + " to test-plan.txt")));
     }
 }

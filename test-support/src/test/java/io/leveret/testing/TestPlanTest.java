@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.leveret.testing.TestPlan.Row;
+import io.leveret.testing.PlanFile.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -17,81 +16,157 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+/** Checks the real plan against the checkout, and the selections that do not depend on changes. */
 class TestPlanTest {
-    private static final List<Row> ROWS = TestPlan.loadRows();
+    private static final Path CHECKOUT = Path.of("..");
+    private static final PlanFile FILE = PlanFile.load();
+    private static final List<String> FILES = new ArrayList<>();
 
-    private static TestPlan plan(long hash, Map<String, String> given) {
+    @BeforeAll
+    static void listFiles() throws IOException {
+        addFiles(CHECKOUT);
+    }
+
+    private static void addFiles(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            for (Path child : children.toList()) {
+                if (child.getFileName().toString().matches("\\..*|target|node_modules")) {
+                    continue;
+                }
+                if (Files.isDirectory(child)) {
+                    addFiles(child);
+                } else {
+                    FILES.add(CHECKOUT.relativize(child).toString());
+                }
+            }
+        }
+    }
+
+    private static TestPlan plan(Map<String, String> given) {
         Properties properties = new Properties();
         properties.putAll(given);
-        return new TestPlan(properties, () -> hash);
+        return new TestPlan(FILE, properties, new GitHistory(CHECKOUT), () -> 0);
     }
 
     @Test
-    void theNumberedPartsRunEachTestOnce() {
-        int parts = (int) ROWS.stream().map(Row::part).distinct().count();
-        assertThat(IntStream.rangeClosed(1, parts)
+    void thePartsRunEachTestOnce() {
+        assertThat(IntStream.rangeClosed(1, TestPlan.PARTS)
                         .boxed()
-                        .flatMap(part -> plan(0, Map.of("part", "" + part)).selected()))
-                .containsExactlyInAnyOrderElementsOf(ROWS)
-                .map(Row::test)
-                .doesNotHaveDuplicates();
-        assertThat(plan(0, Map.of("part", "1")).includesMethod("NewTest", "any"))
-                .isTrue();
-        assertThat(plan(0, Map.of("part", "2")).includesMethod("NewTest", "any"))
-                .isFalse();
-        assertThatIllegalArgumentException().isThrownBy(() -> plan(0, Map.of("part", "" + (parts + 1))));
-    }
-
-    @Test
-    void everyHashRunsTheCoreAndTheHashesReachEverySlice() {
-        Set<Row> reached = new HashSet<>();
-        for (int hash = 0; hash < ROWS.size(); hash++) {
-            TestPlan plan = plan(hash, Map.of("tier", "ci"));
-            assertThat(plan.selected().map(Row::slice).distinct()).hasSize(2).contains("core");
-            assertThat(plan.includesMethod("NewTest", "any")).isTrue();
-            plan.selected().forEach(reached::add);
+                        .flatMap(part -> plan(Map.of("part", "" + part)).selected().stream()))
+                .containsExactlyInAnyOrderElementsOf(plan(Map.of()).selected())
+                .containsAll(FILE.rows());
+        assertThat(FILE.rows()).map(Row::test).doesNotHaveDuplicates();
+        assertThat(plan(Map.of("part", "1")).includesMethod("NewTest", "any")).isTrue();
+        assertThat(plan(Map.of("part", "2")).includesMethod("NewTest", "any")).isFalse();
+        for (String part : List.of("0", "x", "" + (TestPlan.PARTS + 1))) {
+            assertThatIllegalArgumentException().isThrownBy(() -> plan(Map.of("part", part)));
         }
-        assertThat(ROWS)
-                .filteredOn(row -> !reached.contains(row))
-                .allMatch(row -> row.slice().equals("-"));
     }
 
     @Test
-    void theShortTierHasOnlyUnlistedTests() {
-        TestPlan plan = plan(0, Map.of("tier", "short"));
+    void theSlicesFitIntoTheBudgetAndHaveEachTestThatDoes() {
+        TestPlan plan = plan(Map.of("selection", "ci", "slice", "7"));
+        List<List<Row>> slices = plan.slices();
+
+        assertThat(slices)
+                .allMatch(slice -> slice.stream().mapToInt(Row::seconds).sum() <= PlanFile.BUDGET);
+        assertThat(slices.stream().flatMap(List::stream))
+                .containsExactlyElementsOf(FILE.rows().stream()
+                        .filter(row -> !row.isCore() && !row.isLong())
+                        .toList());
+        assertThat(plan.selected()).filteredOn(row -> !row.isCore()).containsAll(slices.get(6));
+        assertThat(plan.includesMethod("NewTest", "any")).isTrue();
+        assertThat(plan.includesMethod("RatisMetadataStoreTest", "any")).isTrue();
+    }
+
+    @Test
+    void theShortTestsAreThoseWithoutARow() {
+        TestPlan plan = plan(Map.of("selection", "short"));
         assertThat(plan.includesMethod("HttpToolsIT", "any")).isTrue();
         assertThat(plan.includesMethod("HttpToolsIT", "nagiosChecksTheCluster")).isFalse();
         assertThat(plan.includesFactory("FaultInjectionIT", "any")).isFalse();
     }
 
     @Test
-    void aFaultWithoutARowIsAnError() {
-        assertThatIllegalStateException().isThrownBy(() -> plan(0, Map.of()).includesFault(getClass(), TimeUnit.DAYS));
+    void aListSelectsOnlyItsRows() {
+        assertThat(plan(Map.of("selection", "UpgradeIT,OverloadIT")).selected())
+                .map(Row::test)
+                .containsExactly("UpgradeIT", "OverloadIT#smallHeap", "OverloadIT#defaultHeap");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> plan(Map.of("selection", "LdapIt")))
+                .withMessageContaining("LdapIt");
     }
 
     @Test
-    void eachRowNamesOneClassAndOneOfItsMethods() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path tests : modules.map(each -> each.resolve("src/test/java"))
-                    .filter(Files::exists)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(tests)) {
-                    files.forEach(sources::add);
+    void tagsSelectFromAllTestsAndLongOnesCanBeExcluded() {
+        TestPlan plan = plan(Map.of("selection", "short", "groups", "containers", "excludedGroups", "long"));
+        assertThat(plan.includesMethod("ComposeIT", "any")).isTrue();
+        assertThat(plan.includesMethod("NewTest", "any")).isTrue();
+        assertThat(plan.includesMethod("ContainersIT", "any")).isFalse();
+    }
+
+    @Test
+    void aFaultWithoutARowIsAnError() {
+        assertThatIllegalStateException().isThrownBy(() -> plan(Map.of()).includesFault(getClass(), TimeUnit.DAYS));
+    }
+
+    @Test
+    void eachTestOfThePlanExists() {
+        Stream<String> mapped = FILE.testsByPath().values().stream().flatMap(List::stream);
+        assertThat(Stream.concat(FILE.rows().stream().map(Row::test), mapped)).allSatisfy(test -> {
+            String[] name = test.split("#");
+            List<String> sources = FILES.stream()
+                    .filter(file -> file.endsWith("/" + name[0] + ".java"))
+                    .toList();
+            assertThat(sources).isNotEmpty();
+            if (!FILE.rowsOfClass(name[0]).isEmpty()) {
+                assertThat(sources).hasSize(1);
+            }
+            if (name.length > 1) {
+                assertThat(FILE.findRow(test)).isPresent();
+                if (Character.isLowerCase(name[1].charAt(0))) {
+                    assertThat(CHECKOUT.resolve(sources.get(0))).content().contains(" " + name[1] + "(");
+                } else {
+                    assertThat(faultsOf(sources.get(0))).containsPattern("\\b" + name[1] + "\\b");
                 }
             }
-        }
-        for (Row row : ROWS) {
-            String[] name = row.test().split("#");
-            List<Path> found = sources.stream()
-                    .filter(each -> each.endsWith(name[0] + ".java"))
-                    .toList();
-            assertThat(found).as(row.test()).hasSize(1);
-            if (name.length > 1 && Character.isLowerCase(name[1].charAt(0))) {
-                assertThat(found.get(0)).content().contains(" " + name[1] + "(");
+        });
+    }
+
+    /** Returns the sources of the enums of faults in a test's package. */
+    private static String faultsOf(String test) throws IOException {
+        StringBuilder sources = new StringBuilder();
+        for (String file : FILES) {
+            if (file.endsWith("Fault.java")
+                    && Path.of(test).startsWith(Path.of(file).getParent())) {
+                sources.append(Files.readString(CHECKOUT.resolve(file)));
             }
         }
+        return sources.toString();
+    }
+
+    @Test
+    void eachMappedPathHasFilesAndTests() {
+        Set<String> used = Set.copyOf(
+                FILES.stream().flatMap(file -> FILE.findPath(file).stream()).toList());
+        assertThat(FILE.testsByPath().keySet())
+                .filteredOn(path -> !used.contains(path))
+                .as("paths in test-plan.txt that no longer exist")
+                .isEmpty();
+        assertThat(FILE.testsByPath().values()).noneMatch(List::isEmpty);
+    }
+
+    @Test
+    void eachPackageAndDeployDirectoryIsMapped() {
+        assertThat(FILES)
+                .filteredOn(file -> file.matches("[^/]+/src/main/java/.*|deploy/.*|bin/.*"))
+                .isNotEmpty()
+                .filteredOn(file -> !file.endsWith("package-info.java")
+                        && FILE.findPath(file).isEmpty())
+                .as("files without a path in test-plan.txt")
+                .isEmpty();
     }
 }

@@ -2,12 +2,10 @@ package io.leveret.admin.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.test.context.TestPropertySource;
 
 /** The same with {@code management.path_prefix}. It starts an admin of its own. */
-@Tag("long")
 @TestPropertySource(properties = "server.servlet.context-path=/mq")
 class ConfiguredPathPrefixTest extends PathPrefixTest {
     @Override

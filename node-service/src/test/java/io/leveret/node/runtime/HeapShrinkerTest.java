@@ -8,11 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a process of its own, because the result depends on how G1 works. It waits for a minute of quiet. */
-@Tag("long")
 class HeapShrinkerTest {
     @Test
     void aFragmentedHeapIsReturned() throws Exception {

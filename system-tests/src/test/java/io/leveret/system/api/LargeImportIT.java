@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Imports 170,000 bindings into three nodes, and prints the time. */
-@Tag("long")
 @Tag("tools")
 class LargeImportIT {
     private static final int BINDINGS = 170_000;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ansible's modules and the checks of Nagios that know a node only as rabbit@host. */
-@Tag("long")
 @Tag("tools")
 class ProvisioningIT {
     private static final String ANSIBLE = "/usr/bin/ansible-playbook";

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Debian's RabbitMQ module for Puppet, unchanged. */
-@Tag("long")
 @Tag("tools")
 class PuppetIT {
     private static final String MODULES = "/usr/share/puppet/modules";

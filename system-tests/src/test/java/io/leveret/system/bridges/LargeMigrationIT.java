@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * clients work and declare queues, a queue at the target is full, and a node is killed on each side. {@code
  * -Dmigration.queues=1000} sets the number of queues.
  */
-@Tag("long")
 @Tag("rabbitmq")
 class LargeMigrationIT {
     private static final int QUEUES = Integer.getInteger("migration.queues", 50);

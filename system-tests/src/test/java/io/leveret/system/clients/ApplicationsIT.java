@@ -34,10 +34,16 @@ import tools.jackson.databind.JsonNode;
  * Runs small applications of widespread frameworks on one cluster, while its nodes are stopped or killed in turn. All
  * work that the broker has accepted must be done, and no application may stand still for long.
  *
- * <p>See docs/internals/testing.md, "Applications".
+ * <p>The applications follow their frameworks' guides, and use mirrored queues. {@code celery} has four queues, {@code
+ * acks_late}, retries, countdowns and RPC results. {@code symfony} runs Messenger behind HAProxy, with delay queues and
+ * a failure transport. {@code oslo} makes calls, casts and notifications as OpenStack does. {@code nestjs} uses direct
+ * reply-to and manual acks. {@code spring} is Spring Cloud Stream with two consumer groups, retries and a dead-letter
+ * queue. {@code masstransit} is MassTransit's topology, declared by pika.
+ *
+ * <p>In the output, "failed" counts repeated sends and requests. Messages on their way to Symfony's failure transport
+ * may be missing, because Messenger removes a redelivered message from its queue before it sends it there.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
-@Tag("long")
 @Tag("applications")
 @Order(Schedule.EARLY)
 class ApplicationsIT {

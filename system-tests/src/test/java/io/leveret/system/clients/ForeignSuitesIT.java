@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the tests that client libraries bring along, unchanged, and compares what fails with the list in {@code
  * foreign-suites.txt}. Some of them connect to no other port than 5672.
  */
-@Tag("long")
 @Tag("suites")
 @Isolated("the suites race with their own timers, and lose beside another class")
 class ForeignSuitesIT {

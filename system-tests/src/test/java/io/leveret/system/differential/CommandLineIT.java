@@ -23,7 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The command lines of {@code commands.txt} give the same results with RabbitMQ 3.13.7, or the manual says why not. */
+/**
+ * The command lines of {@code commands.txt} give the same results with RabbitMQ 3.13.7, or the manual says why not.
+ *
+ * <p>Each of RabbitMQ's commands needs a line. A call of its tools takes about a second of CPU, so the gate runs only
+ * the topic that the source hash picks.
+ */
 @Tag("rabbitmq")
 class CommandLineIT {
     private static final String NODE = "rabbit1@127.0.0.1";
@@ -65,7 +70,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("long")
     void allTopicsHaveOnlyKnownDifferences() throws Exception {
         compare(List.copyOf(CommandCase.byTopic().keySet()));
     }

@@ -21,7 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same files and variables open the same addresses to the same clients as in RabbitMQ 3.13.7. */
+/**
+ * The same files and variables open the same addresses to the same clients as in RabbitMQ 3.13.7.
+ *
+ * <p>Each broker has its own network namespace, so the test needs root. It compares the open IPv4 addresses and who can
+ * log in: from loopback or not, by password or certificate, with or without a PROXY header. The first six seeds cover
+ * every alternative of {@code configurations.txt}, and later ones combine them at random.
+ */
 @Tag("rabbitmq")
 class ConfigurationIT {
     private static final Path TESTS = BrokerCluster.HOME.resolve("system-tests");

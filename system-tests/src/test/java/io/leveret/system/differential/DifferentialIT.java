@@ -17,7 +17,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leveret answers random requests as RabbitMQ 3.13.7 does, or the manual says why not. */
+/**
+ * Leveret answers random requests as RabbitMQ 3.13.7 does, or the manual says why not.
+ *
+ * <p>Values are at the edges of their ranges. After each step the test compares reply codes, deliveries, returns,
+ * confirms and queue lengths. Messages flow through classic queues, mirrored for odd seeds; quorum queues are only
+ * declared. A sequence ends at the first difference that may change the state, and a difference counts only if it
+ * repeats at a slower pace.
+ */
 @Tag("rabbitmq")
 @OnSharedCluster
 class DifferentialIT {

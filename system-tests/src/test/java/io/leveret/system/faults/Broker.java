@@ -9,7 +9,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The brokers that the fault tests can run. */
+/**
+ * The brokers that the fault tests can run.
+ *
+ * <p>Another one needs a constant here and a {@link BrokerCluster}.
+ */
 enum Broker {
     LEVERET(""),
     LEVERET_1_1("1.1.0"),

@@ -76,7 +76,6 @@ class MembersIT {
     }
 
     @Test
-    @Tag("long")
     void aKillInEachChangeLosesNothing() throws Exception {
         growAndShrink(true);
     }

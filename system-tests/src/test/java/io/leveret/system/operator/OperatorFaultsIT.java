@@ -26,11 +26,21 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Strikes a cluster under load with one {@link OperatorFault} after the other, each with a kill or a partition on top. No
- * confirmed message is lost that any disk still held, there are never two clusters, and all nodes agree on the definitions.
+ * Strikes a cluster under load with one {@link OperatorFault} after the other, each with a kill or a partition on top.
+ * No confirmed message is lost that any disk still held, there are never two clusters, and all nodes agree on the
+ * definitions.
  *
- * <p>Each round is a test of its own, and its seed decides everything. {@code docs/internals/testing.md} shows
- * how to run more.
+ * <p>Each node leads mirrored, manually synchronised, quorum and unmirrored queues. Clients publish through all nodes
+ * and keep adding bindings, and interrupted commands are repeated. At the end the round runs {@code restore_set_aside
+ * --all} and consumes everything. It also fails for unexpected or returned messages, exits, timeouts, different member
+ * lists and a missing confirmed binding. Duplicates are allowed and counted.
+ *
+ * <p>Before it destroys a directory, the test exempts the messages whose bodies are in no other. It never exempts a
+ * message of a quorum queue, or one that was confirmed before the fault while the mirrors were in sync. A node may be
+ * ready for another cluster after a reset or, if it knows no peer, until 8 seconds after a former peer can reach it.
+ *
+ * <p>Each round is a test of its own, and its seed decides everything. {@code docs/internals/testing.md} shows how to
+ * run more.
  */
 @Tag("operator")
 @Order(Schedule.EARLY)

@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Installs Leveret outside the checkout in each way without a package manager, and lets a mirror take over a queue. */
+/**
+ * Installs Leveret outside the checkout in each way without a package manager, and lets a mirror take over a queue.
+ *
+ * <p>The archive and the RPM run as the user nobody, with only BusyBox and a JRE from jlink. A clone runs as root, with
+ * Maven. The test also follows each link in the packaged manuals.
+ */
 @Tag("scripts")
 @Order(Schedule.EARLY)
 @ResourceLock(Schedule.DEFAULT_PORTS)
@@ -146,7 +151,6 @@ class ArchiveIT {
 
     /** It has what is committed. Maven's libraries are those of the user who runs the test. */
     @Test
-    @Tag("long")
     void aCloneBuildsItself() throws Exception {
         machine.asRoot("git clone --quiet 'file://" + Cluster.HOME + "' clone");
         failOver(script -> machine.asRoot("export PATH=$PWD/clone/bin:$PATH; " + script), "clone");

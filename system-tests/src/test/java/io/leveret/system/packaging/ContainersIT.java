@@ -21,7 +21,6 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Builds the image from the sources, and runs it with our other compose files and with two that were written for RabbitMQ.
  */
-@Tag("long")
 @Tag("containers")
 @Order(Schedule.LATE)
 class ContainersIT {

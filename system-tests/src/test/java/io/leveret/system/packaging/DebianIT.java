@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Installs, upgrades and removes the Debian package and the RPM in a container with Debian, and runs the archive there. */
-@Tag("long")
 @Tag("containers")
 class DebianIT {
     private static final String MACHINE = "machine";

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Today's {@code docker-compose.yml} on the volumes of release 0.1.0. */
-@Tag("long")
 @Tag("containers")
 class FirstVolumesIT {
     private static final Map<String, String> SECRET = Map.of("LEVERET_SECRET", Cluster.SECRET);

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
  * Follows docs/install/kubernetes.md on a real Kubernetes, while a client publishes with confirms. Nobody consumes before the end,
  * so each message has to survive all later steps.
  */
-@Tag("long")
 @Tag("kubernetes")
 @Order(Schedule.EARLY)
 class KubernetesIT {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Containers with a memory limit take a backlog that is larger than it. Nothing is killed, and nothing is lost. */
-@Tag("long")
 @Tag("containers")
 @Order(Schedule.LATE)
 class MemoryLimitIT {

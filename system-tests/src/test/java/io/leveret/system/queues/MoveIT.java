@@ -15,12 +15,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Moves a long mirrored queue while leaders move and nodes die. It needs enough messages to be under way at each fault. */
-@Tag("long")
 @OnSharedCluster
 class MoveIT {
     private static final int MESSAGES = Integer.getInteger("move.messages", 1_000_000);

@@ -9,8 +9,16 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The applications of a round. Each node has a {@link Publisher}, two {@link Subscriber}s, a {@link DuplicateBinder}, and a pika
- * publisher and subscriber. They use only AMQP, and start immediately.
+ * The applications of a round. Each node has a {@link Publisher}, two {@link Subscriber}s, a {@link DuplicateBinder},
+ * and a pika publisher and subscriber. They use only AMQP, and start immediately.
+ *
+ * <p>Each node has a Java publisher with connection and topology recovery, which sends 20 messages a second, mostly to
+ * the newest bindings, stays on its node and never resends. Two Java subscribers declare queues, bind and unbind them
+ * to topic and fanout exchanges, durable or not, and reject every seventh message. A binder repeats their binds through
+ * another node. A pika publisher and subscriber declare non-durable exchanges whenever they connect, and fail over to
+ * another node. All libraries keep their defaults.
+ *
+ * <p>Queues are durable, with {@code ha-mode: all} and {@code x-expires}. Those of the Java subscribers dead-letter.
  */
 public final class RoutingWorkload implements AutoCloseable {
     static final String PYTHON = "/usr/bin/python3";

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The link that release 0.3.0 has set up goes on while one cluster is old, and is converted when both are upgraded. */
-@Tag("long")
 @Tag("standby")
 @Tag("upgrade")
 class FormerLinkIT {

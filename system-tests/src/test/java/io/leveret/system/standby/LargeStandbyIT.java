@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Two clusters of three nodes under load, through kills, a cut link, the loss of the active cluster, failback and
  * switchovers. It prints the measurements for BENCHMARKS.md, and asserts none of them.
  */
-@Tag("long")
 @Tag("standby")
 @Isolated
 class LargeStandbyIT {

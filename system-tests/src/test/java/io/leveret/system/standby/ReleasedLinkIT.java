@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A link that release 1.0.0 has set up goes on, with either side upgraded first. */
-@Tag("long")
 @Tag("standby")
 @Tag("upgrade")
 class ReleasedLinkIT {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Takes pictures of every page of a busy cluster at three widths, light and dark. */
-@Tag("long")
 @Tag("gallery")
 class GalleryIT {
     private static final List<Integer> WIDTHS = List.of(390, 820, 1400);

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills two of three nodes, one after the other, and reads in a real browser what the pages say at each moment. */
-@Tag("long")
 @Tag("browser")
 @Tag("incident")
 @OnSharedCluster

@@ -23,7 +23,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a cluster from an earlier release to this checkout, node by node and under load. */
+/**
+ * Upgrades a cluster from an earlier release to this checkout, node by node and under load.
+ *
+ * <p>The old release first writes until its journals have segments. The upgrade includes a stop, a kill and a rollback,
+ * and runs each release's admin and CLI against the other's nodes.
+ */
 @Tag("upgrade")
 @Order(Schedule.EARLY)
 class UpgradeIT {

@@ -7,10 +7,8 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class ImportLimitTest extends WholeNodesTest {
     @Test
     void anImportThatReachesALimitSaysSoInsteadOfSkippingTheRest() throws Exception {
