@@ -5,6 +5,8 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.Account;
+import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.broker.auth.BackendUnavailableException;
@@ -142,7 +144,7 @@ public final class ClientLogin {
                         client.refuse(Rejection.NOT_ALLOWED, "vhost " + vhostName + " not found");
                         return;
                     }
-                    PermissionChecker checker = services.authenticator().checkerFor(login);
+                    PermissionChecker checker = checkerFor(login);
                     permissionChecker = checker;
                     Runnable check = () -> checkAccess(checker, vhost, () -> admit(login, vhost, properties, onResult));
                     if (!login.hasInternalPermissions()
@@ -154,6 +156,19 @@ public final class ClientLogin {
                     }
                 },
                 failure -> client.refuse(Rejection.INTERNAL_ERROR, "vhost " + vhostName + " could not be looked up"));
+    }
+
+    /** As in RabbitMQ, a connection that outlasts its token loses only the permissions that come from that token. */
+    private PermissionChecker checkerFor(Login login) {
+        Authenticator authenticator = services.authenticator();
+        if (authenticator.expiryGrace() != null || login.link().authz().equals(AuthBackend.OAUTH2)) {
+            return authenticator.checkerFor(login);
+        }
+        Account account = login.account();
+        return authenticator.checkerFor(new Login(
+                login.link(),
+                new Account(account.name(), account.tags(), Account.NEVER, account.state()),
+                login.peerHost()));
     }
 
     private void checkAccess(PermissionChecker checker, VirtualHost vhost, Runnable onResult) {
@@ -226,14 +241,15 @@ public final class ClientLogin {
 
     private void scheduleCloseAtExpiry(Login login) {
         expiryTimer.cancel();
-        if (login.expires() && !isReleased) {
+        Duration grace = services.authenticator().expiryGrace();
+        if (grace != null && login.expires() && !isReleased) {
             long expiresAt = login.account().expiresAtMillis();
             long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), MAX_EXPIRY_MILLIS);
             expiryTimer = executor.schedule(
                     () -> client.forceClose(
                             "the token of user '" + login.user() + "' expired at " + Instant.ofEpochMilli(expiresAt)
                                     + ". Reconnect with a new token, or in AMQP renew it with update-secret"),
-                    services.authenticator().expiryGrace().plusMillis(millis).toNanos());
+                    grace.plusMillis(millis).toNanos());
         }
     }
 
@@ -270,7 +286,7 @@ public final class ClientLogin {
         if (Boolean.FALSE.equals(services.authenticator().authorizerFor(login).checkLocally(check))) {
             return "the new token gives no access to vhost '" + check.vhost() + "'";
         }
-        context.permissions().renew(services.authenticator().checkerFor(login));
+        context.permissions().renew(checkerFor(login));
         scheduleCloseAtExpiry(login);
         return null;
     }

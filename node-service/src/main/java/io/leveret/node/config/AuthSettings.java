@@ -53,7 +53,7 @@ final class AuthSettings {
                 Set.copyOf(cached),
                 cached.isEmpty() ? Duration.ZERO : env.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
                 env.flag("LEVERET_AUTH_CACHE_REFUSALS"),
-                env.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
+                OAuthVariables.expiryGrace(env),
                 loopbackUsers(env));
     }
 

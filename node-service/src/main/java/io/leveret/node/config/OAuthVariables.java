@@ -15,6 +15,7 @@ import io.leveret.node.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the OAuth 2 backend's settings. Each resource server uses the top-level value of any setting it omits. */
 final class OAuthVariables {
     private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
+    private static final String EXPIRY_GRACE = "LEVERET_AUTH_EXPIRY_GRACE_SECONDS";
     private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";
     private static final String JWKS = "LEVERET_OAUTH2_JWKS_URL";
     private static final String ALGORITHMS = "LEVERET_OAUTH2_ALGORITHMS";
@@ -62,6 +64,15 @@ final class OAuthVariables {
     static BackendSettings read(EnvironmentSettings env) {
         OAuthSettings oauth = new OAuthVariables(env).readAll();
         return clock -> new OAuthBackend(oauth, clock);
+    }
+
+    /** Returns how long a connection stays open after its token has expired, or null if it is never closed. */
+    static @Nullable Duration expiryGrace(EnvironmentSettings env) {
+        try {
+            return "never".equals(env.optional(EXPIRY_GRACE)) ? null : env.seconds(EXPIRY_GRACE, 30, 0, 3_600);
+        } catch (ConfigException e) {
+            throw new ConfigException(e.getMessage() + ". To keep such connections open, set it to never");
+        }
     }
 
     private OAuthSettings readAll() {

@@ -68,7 +68,8 @@ public final class Authenticator implements AutoCloseable {
         return List.copyOf(externalBackends.values());
     }
 
-    public Duration expiryGrace() {
+    /** See {@link ChainSettings#expiryGrace}. */
+    public @Nullable Duration expiryGrace() {
         return settings.expiryGrace();
     }
 

@@ -4,13 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The authentication backends, and the order in which they are tried.
  *
  * @param backends the external backends, by name
  * @param cached the names of the backends whose responses are cached for {@code cacheTime}
- * @param expiryGrace how long a connection stays open after its token has expired
+ * @param expiryGrace how long a connection stays open after its token has expired; null for no limit
  * @param loopbackUsers the users who may only connect from the local machine
  */
 public record ChainSettings(
@@ -19,7 +20,7 @@ public record ChainSettings(
         Set<String> cached,
         Duration cacheTime,
         boolean cachesRefusals,
-        Duration expiryGrace,
+        @Nullable Duration expiryGrace,
         Set<String> loopbackUsers) {
 
     public static ChainSettings internal(Set<String> loopbackUsers) {
