@@ -1,8 +1,7 @@
 package io.leveret.node.config;
 
-import io.leveret.model.Causes;
-import io.leveret.model.Values;
 import io.leveret.model.settings.ErlangTerm;
+import io.leveret.model.settings.OAuthProviderSettings;
 import io.leveret.node.broker.auth.BackendSettings;
 import io.leveret.node.broker.auth.httpclient.WebAddress;
 import io.leveret.node.broker.auth.oauth.OAuthBackend;
@@ -10,60 +9,82 @@ import io.leveret.node.broker.auth.oauth.OAuthSettings;
 import io.leveret.node.broker.auth.oauth.ResourceServer;
 import io.leveret.node.broker.auth.oauth.ResourceServer.KeyConfig;
 import io.leveret.node.broker.auth.oauth.ResourceServer.Provider;
-import io.leveret.node.broker.auth.oauth.SigningKey;
 import io.leveret.node.tls.ClientTls;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads the OAuth 2 backend's settings. Each resource server uses the top-level value of any setting it omits. */
+/**
+ * Reads the OAuth 2 backend's settings. Each resource server uses the top-level value of any setting it omits. A setting
+ * that RabbitMQ ignores, or with which it starts but refuses tokens, only causes a warning.
+ */
 final class OAuthVariables {
+    private static final Logger LOG = LoggerFactory.getLogger(OAuthVariables.class);
+
     private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
     private static final String EXPIRY_GRACE = "LEVERET_AUTH_EXPIRY_GRACE_SECONDS";
-    private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";
-    private static final String JWKS = "LEVERET_OAUTH2_JWKS_URL";
-    private static final String ALGORITHMS = "LEVERET_OAUTH2_ALGORITHMS";
-    private static final String PROVIDERS = "LEVERET_OAUTH2_PROVIDERS";
     /** The value that configures an empty scope prefix. Needed because a blank variable counts as unset. */
     private static final String NO_PREFIX = "''";
 
-    /** Maps each {@link ClientTls} option to its environment variable. */
-    private static final Map<String, String> TLS_VARIABLES = Map.of(
-            "verify", "LEVERET_OAUTH2_TLS_VERIFY",
-            "cacertfile", "LEVERET_OAUTH2_CA",
-            "depth", "LEVERET_OAUTH2_TLS_DEPTH");
+    /** As in RabbitMQ, verify_aud and additional_scopes_key are accepted but ignored per resource server. */
+    private static final List<String> SERVER_KEYS = List.of(
+            "id",
+            "resource_server_type",
+            "scope_prefix",
+            "extra_scopes_source",
+            "additional_scopes_key",
+            "scope_aliases",
+            "preferred_username_claims",
+            "verify_aud",
+            "key_config",
+            "oauth_provider_id");
+
+    private static final List<String> PROVIDER_KEYS = List.of(
+            "issuer",
+            "jwks_uri",
+            "token_endpoint",
+            "authorization_endpoint",
+            "end_session_endpoint",
+            "discovery_endpoint_path",
+            "discovery_endpoint_params",
+            "signing_keys",
+            "default_key",
+            "algorithms",
+            "https.verify",
+            "https.cacertfile",
+            "https.depth",
+            "https.hostname_verification",
+            "https.crl_check",
+            "https.fail_if_no_peer_cert");
 
     private final EnvironmentSettings env;
-    private final Map<String, Provider> providers = new HashMap<>();
-    private final Provider defaultProvider;
-    private final KeyConfig defaultKeys;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final SigningKeyVariables signingKeys = new SigningKeyVariables(warnings::add);
+    private final Map<String, KeySource> providers = new HashMap<>();
+    private final KeyConfig topLevelKeys;
+
+    /** A provider, and the static keys of the resource servers that have no {@code key_config}. */
+    private record KeySource(Provider provider, KeyConfig keys) {}
 
     private OAuthVariables(EnvironmentSettings env) {
         this.env = env;
-        Map<String, String> tls = new HashMap<>();
-        TLS_VARIABLES.forEach((option, variable) -> tls.compute(option, (key, previous) -> env.optional(variable)));
-        parseHttpsUrl(ISSUER, env.optional(ISSUER));
-        defaultProvider = new Provider(
-                env.optional(ISSUER), parseHttpsUrl(JWKS, env.optional(JWKS)), WebTls.load("auth_oauth2.https", tls));
-        defaultKeys = keys(
-                TermMap.read(env, "LEVERET_OAUTH2_SIGNING_KEYS"),
-                env.optional("LEVERET_OAUTH2_DEFAULT_KEY"),
-                validateAlgorithms(ALGORITHMS, env.list(ALGORITHMS, String.join(",", SigningKey.ALGORITHMS))));
-        TermMap namedProviders = TermMap.read(env, PROVIDERS);
-        if (namedProviders != null) {
-            namedProviders.nestedMaps().forEach((name, map) -> providers.put(name, provider(map)));
-        }
+        topLevelKeys = signingKeys.readTopLevel(env);
     }
 
     static BackendSettings read(EnvironmentSettings env) {
-        OAuthSettings oauth = new OAuthVariables(env).readAll();
-        return clock -> new OAuthBackend(oauth, clock);
+        OAuthVariables variables = new OAuthVariables(env);
+        OAuthSettings oauth = variables.readAll();
+        return clock -> {
+            variables.warnings.forEach(warning -> LOG.warn("{}", warning));
+            return new OAuthBackend(oauth, clock);
+        };
     }
 
     /** Returns how long a connection stays open after its token has expired, or null if it is never closed. */
@@ -89,14 +110,12 @@ final class OAuthVariables {
         if (defaultServer != null) {
             servers.put(defaultServer.id(), defaultServer);
         } else if (servers.isEmpty()) {
-            throw new ConfigException(
-                    "the backend oauth2 needs the audience of its tokens: set auth_oauth2.resource_server_id or "
-                            + RESOURCE_SERVER_ID);
+            warnings.add("the backend oauth2 refuses all tokens, because it has no audience: set"
+                    + " auth_oauth2.resource_server_id or " + RESOURCE_SERVER_ID);
         }
         return new OAuthSettings(
                 Map.copyOf(servers),
                 flagOrTrue("LEVERET_OAUTH2_VERIFY_AUD") ? null : defaultServer,
-                Set.copyOf(env.list("LEVERET_OAUTH2_OTHER_ISSUERS", "none")),
                 flagOrTrue("LEVERET_OAUTH2_REQUIRE_EXPIRY"));
     }
 
@@ -104,34 +123,40 @@ final class OAuthVariables {
         return env.optional(variable) == null || env.flag(variable);
     }
 
+    private String variable(String name) {
+        return env.string(name, "");
+    }
+
+    private void warnUnknown(String setting, Set<String> keys, List<String> known) {
+        keys.stream()
+                .filter(key -> !known.contains(key))
+                .forEach(key -> warnings.add(setting + ", " + key + ": unknown, and without effect (expected "
+                        + String.join(", ", known) + ")"));
+    }
+
     private ResourceServer readServer(String id, TermMap config) {
-        // As in RabbitMQ, verify_aud and additional_scopes_key are accepted but ignored per resource server.
-        config.allowOnly(
-                "id",
-                "resource_server_type",
-                "scope_prefix",
-                "extra_scopes_source",
-                "additional_scopes_key",
-                "scope_aliases",
-                "preferred_username_claims",
-                "verify_aud",
-                "key_config",
-                "oauth_provider_id");
+        warnUnknown(config.settingName(), config.entries().keySet(), SERVER_KEYS);
         String prefix = config.string("scope_prefix", env.string("LEVERET_OAUTH2_SCOPE_PREFIX", id + "."));
         TermMap aliases = config.map("scope_aliases");
         TermMap keys = config.map("key_config");
+        if (keys != null) {
+            warnUnknown(keys.settingName(), keys.entries().keySet(), SigningKeyVariables.KEYS);
+        }
+        KeySource source = providers.computeIfAbsent(
+                config.string("oauth_provider_id", variable(OAuthProviderSettings.DEFAULT_PROVIDER)),
+                this::readProvider);
         ResourceServer server = new ResourceServer(
                 id,
-                config.string("resource_server_type", env.string("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE", "")),
+                config.string("resource_server_type", variable("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE")),
                 prefix.equals(NO_PREFIX) ? "" : prefix,
-                config.string("extra_scopes_source", env.string("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY", "")),
+                config.string("extra_scopes_source", variable("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY")),
                 aliases(aliases == null ? TermMap.read(env, "LEVERET_OAUTH2_SCOPE_ALIASES") : aliases),
                 config.strings("preferred_username_claims", env.list("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
-                keys == null ? defaultKeys : keys(keys),
-                provider(config.string("oauth_provider_id", env.string("LEVERET_OAUTH2_DEFAULT_PROVIDER", ""))));
+                keys == null ? source.keys() : signingKeys.read(keys, SigningKeyVariables.NO_KEYS),
+                source.provider());
         if (server.keys().byId().isEmpty() && !server.provider().publishesKeys()) {
-            throw new ConfigException("the resource server '" + id + "' has no signing keys: set auth_oauth2.issuer ("
-                    + ISSUER + "), auth_oauth2.jwks_url or auth_oauth2.signing_keys");
+            warnings.add("the resource server '" + id + "' has no signing keys, so its tokens are refused: set"
+                    + " auth_oauth2.issuer (LEVERET_OAUTH2_ISSUER), auth_oauth2.jwks_url or auth_oauth2.signing_keys");
         }
         return server;
     }
@@ -145,97 +170,89 @@ final class OAuthVariables {
         return aliases;
     }
 
-    private Provider provider(String name) {
-        Provider provider = name.isEmpty() ? defaultProvider : providers.get(name);
-        if (provider == null) {
-            throw new ConfigException(
-                    "the OAuth 2 provider '" + name + "' is not in auth_oauth2.oauth_providers (" + PROVIDERS + ")");
+    private KeySource readProvider(String name) {
+        try {
+            OAuthProviderSettings config = OAuthProviderSettings.find(this::variable, name);
+            if (config == null) {
+                warnings.add("the OAuth 2 provider '" + name + "' is not in auth_oauth2.oauth_providers"
+                        + " (LEVERET_OAUTH2_PROVIDERS), so only auth_oauth2.signing_keys can verify its tokens");
+                config = new OAuthProviderSettings(name, Map.of());
+            }
+            warnUnknown("the OAuth 2 provider '" + name + "'", config.values().keySet(), PROVIDER_KEYS);
+            String issuer = config.get("issuer");
+            Provider provider = new Provider(
+                    issuer.isEmpty() ? null : issuer,
+                    otherIssuers(name),
+                    discoveryAddress(config),
+                    config.get("jwks_uri").isEmpty() ? null : keyAddress(config, "jwks_uri", config.get("jwks_uri")),
+                    readTls(config));
+            return new KeySource(provider, readKeys(config));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
-        return provider;
     }
 
-    private static Provider provider(TermMap config) {
-        config.allowOnly(
-                "issuer", "jwks_uri", "https", "token_endpoint", "authorization_endpoint", "end_session_endpoint");
+    private Set<String> otherIssuers(String provider) {
+        Set<String> issuers = new HashSet<>(env.list("LEVERET_OAUTH2_OTHER_ISSUERS", "none"));
+        // Browsers may reach the provider by another name than nodes do, and Keycloak puts that name into their tokens.
+        String browserUrl = env.optional("LEVERET_ADMIN_OAUTH_PROVIDER_URL");
+        if (browserUrl != null && provider.equals(variable(OAuthProviderSettings.DEFAULT_PROVIDER))) {
+            issuers.add(browserUrl);
+        }
+        return Set.copyOf(issuers);
+    }
+
+    private @Nullable WebAddress discoveryAddress(OAuthProviderSettings config) {
+        String issuer = config.get("issuer");
+        if (issuer.contains("://")) {
+            return keyAddress(config, "issuer", config.discoveryUrl(issuer));
+        } else if (!issuer.isEmpty()) {
+            warnings.add(config.settingName("issuer") + ": not a URL, so it is only compared with each token's iss");
+        }
+        return null;
+    }
+
+    /** Parses a URL that signing keys depend on. {@code key} names the setting that it is derived from. */
+    private WebAddress keyAddress(OAuthProviderSettings config, String key, String url) {
+        WebAddress address;
+        try {
+            address = WebAddress.parse(url);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(config.settingName(key) + ": " + e.getMessage());
+        }
+        if (!Provider.isHttps(address)) {
+            String risk = config.settingName(key) + ": " + address
+                    + " uses plain HTTP, so anyone who can intercept it can forge tokens. Use https://";
+            if (!OAuthProviderSettings.allowsHttp(this::variable, config.get(key))) {
+                throw new ConfigException(risk + ", or set " + OAuthProviderSettings.ALLOW_HTTP + "=true");
+            }
+            warnings.add(risk);
+        }
+        return address;
+    }
+
+    private ClientTls readTls(OAuthProviderSettings config) {
+        String crlCheck = config.get("https.crl_check");
+        String noCrls = config.settingName("https.crl_check") + ": revocation lists are not checked";
+        if (crlCheck.equals("best_effort")) {
+            warnings.add(noCrls);
+        } else if (!crlCheck.matches("|false")) {
+            throw new ConfigException(noCrls + ", so revoked certificates would be accepted");
+        }
         Map<String, String> options = new HashMap<>();
-        TermMap tls = config.map("https");
-        if (tls != null) {
-            tls.allowOnly(
-                    "verify",
-                    "peer_verification",
-                    "cacertfile",
-                    "depth",
-                    "hostname_verification",
-                    "crl_check",
-                    "fail_if_no_peer_cert");
-            if (!tls.string("crl_check", "false").equals("false")) {
-                throw new ConfigException(tls.settingName()
-                        + ", crl_check: revocation lists are not checked, so revoked certificates would be accepted");
+        List.of("verify", "cacertfile", "depth")
+                .forEach(option ->
+                        options.compute(option, (key, absent) -> config.values().get("https." + option)));
+        return WebTls.load(config.settingName("https"), options);
+    }
+
+    private KeyConfig readKeys(OAuthProviderSettings config) {
+        Map<String, ErlangTerm> terms = new HashMap<>();
+        config.values().forEach((key, value) -> {
+            if (SigningKeyVariables.KEYS.contains(key)) {
+                terms.put(key, value.startsWith("[") ? ErlangTerm.parse(value) : new ErlangTerm.Text(value));
             }
-            tls.entries().keySet().forEach(key -> options.put(key, tls.string(key, "")));
-            options.putIfAbsent("verify", tls.string("peer_verification", "verify_peer"));
-        }
-        parseHttpsUrl(config.settingName() + ", issuer", config.string("issuer"));
-        return new Provider(
-                config.string("issuer"),
-                parseHttpsUrl(config.settingName() + ", jwks_uri", config.string("jwks_uri")),
-                WebTls.load(config.settingName() + ", https", options));
-    }
-
-    private static @Nullable WebAddress parseHttpsUrl(String setting, @Nullable String url) {
-        try {
-            return url == null ? null : WebAddress.parseHttps(url);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(setting + ": " + e.getMessage());
-        }
-    }
-
-    private static KeyConfig keys(TermMap config) {
-        config.allowOnly("signing_keys", "default_key", "algorithms");
-        return keys(
-                config.map("signing_keys"),
-                config.string("default_key"),
-                validateAlgorithms(config.settingName(), config.strings("algorithms", SigningKey.ALGORITHMS)));
-    }
-
-    private static KeyConfig keys(@Nullable TermMap map, @Nullable String defaultId, Set<String> algorithms) {
-        Map<String, SigningKey> keys = new HashMap<>();
-        if (map != null) {
-            map.entries().forEach((id, term) -> keys.put(id, parseKey(map.settingName() + ", key '" + id + "'", term)));
-        }
-        return new KeyConfig(Map.copyOf(keys), defaultId, algorithms);
-    }
-
-    private static Set<String> validateAlgorithms(String setting, List<String> names) {
-        for (String name : names.isEmpty() ? List.of("none") : names) {
-            if (!SigningKey.ALGORITHMS.contains(name)) {
-                throw new ConfigException(
-                        setting + ": " + Values.invalid("algorithm", name, String.join(", ", SigningKey.ALGORITHMS)));
-            }
-        }
-        return Set.copyOf(names);
-    }
-
-    private static SigningKey parseKey(String setting, ErlangTerm term) {
-        List<ErlangTerm> pair = term instanceof ErlangTerm.Tuple tuple ? tuple.elements() : List.of();
-        ErlangTerm value = pair.size() == 2 ? pair.get(1) : term;
-        try {
-            return switch (pair.size() == 2 ? pair.get(0).word() : "") {
-                case "pem_file" -> SigningKey.parse(Files.readString(Path.of(value.word())));
-                case "pem", "json" -> SigningKey.parse(value.word());
-                case "map" -> {
-                    Map<String, String> jwk = new HashMap<>();
-                    TermMap.of(setting, value).entries().forEach((field, item) -> jwk.put(field, item.word()));
-                    yield SigningKey.ofJwk(jwk);
-                }
-                default ->
-                    throw new ConfigException(
-                            setting + ": expected {pem_file, Path}, {pem, Text}, {json, Text} or {map, Map}");
-            };
-        } catch (IOException e) {
-            throw new ConfigException(setting + ": " + Causes.cannotRead(value.word(), e));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(setting + ": " + e.getMessage());
-        }
+        });
+        return signingKeys.read(new TermMap("the OAuth 2 provider '" + config.name() + "'", terms), topLevelKeys);
     }
 }

@@ -1,6 +1,5 @@
 package io.leveret.node.config;
 
-import io.leveret.model.Values;
 import io.leveret.model.settings.ErlangTerm;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,16 +34,6 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
             entries.putIfAbsent(pair.elements().get(0).word(), pair.elements().get(1));
         }
         return new TermMap(settingName, entries);
-    }
-
-    /** Rejects any key that is not listed, because ignoring a misspelt restriction could admit too many users. */
-    TermMap allowOnly(String... keys) {
-        for (String key : entries.keySet()) {
-            if (!List.of(keys).contains(key)) {
-                throw new ConfigException(settingName + ": " + Values.invalid("key", key, String.join(", ", keys)));
-            }
-        }
-        return this;
     }
 
     @Nullable

@@ -66,6 +66,7 @@ final class ClassicFormat {
             "auth_ldap.resource_access_query",
             "auth_ldap.topic_access_query",
             "auth_ldap.tag_queries",
+            "auth_oauth2.discovery_endpoint_params",
             "auth_oauth2.key_config.signing_keys",
             "auth_oauth2.oauth_providers",
             "auth_oauth2.resource_servers",

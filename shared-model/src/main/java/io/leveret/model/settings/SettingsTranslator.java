@@ -40,6 +40,7 @@ final class SettingsTranslator {
     }
 
     void translate(SettingMap settings) {
+        OAuthKeys.prepare(settings, vars, report);
         for (Setting setting : settings.all()) {
             if (settings.isFromTerms(setting) && isUncatalogued(setting)) {
                 ignoreUnknown(setting);

@@ -35,19 +35,25 @@ public final class OAuthBackend implements AuthBackend {
     private final BackendWorkers validators = new BackendWorkers(OAUTH2, "auth-tokens", 2);
     private final BackendWorkers fetchers;
     private final Map<Provider, JwksCache> keyCaches = new HashMap<>();
+    private final Map<Provider, IssuerVerifier> issuerVerifiers = new HashMap<>();
 
     public OAuthBackend(OAuthSettings settings, LongSupplier currentTimeMillis) {
         this.settings = settings;
         this.currentTimeMillis = currentTimeMillis;
-        BackendWorkers workers =
-                new BackendWorkers(OAUTH2, "auth-keys", settings.servers().size());
+        List<Provider> providers = settings.servers().values().stream()
+                .map(ResourceServer::provider)
+                .distinct()
+                .toList();
+        // Each provider has at most one key fetch and one discovery in progress.
+        BackendWorkers workers = new BackendWorkers(OAUTH2, "auth-keys", Math.max(1, 2 * providers.size()));
         fetchers = workers;
-        for (ResourceServer server : settings.servers().values()) {
-            if (server.provider().publishesKeys()) {
-                keyCaches.computeIfAbsent(server.provider(), provider -> {
-                    JwksFetcher fetcher = new JwksFetcher(provider);
-                    return new JwksCache(() -> workers.supply(fetcher::fetch), currentTimeMillis);
-                });
+        for (Provider provider : providers) {
+            JwksFetcher fetcher = new JwksFetcher(provider);
+            if (provider.publishesKeys()) {
+                keyCaches.put(provider, new JwksCache(() -> workers.supply(fetcher::fetch), currentTimeMillis));
+            }
+            if (provider.issuer() != null) {
+                issuerVerifiers.put(provider, new IssuerVerifier(provider, fetcher, workers, currentTimeMillis));
             }
         }
     }
@@ -70,8 +76,9 @@ public final class OAuthBackend implements AuthBackend {
         }
         return validators
                 .supply(() -> new Token(text, settings, currentTimeMillis.getAsLong()))
-                .thenCompose(token ->
-                        findKey(token).thenCompose(key -> validators.supply(() -> token.verify(key, notes))))
+                .thenCompose(token -> findKey(token)
+                        .thenCompose(key -> validators.supply(() -> token.verify(key, notes)))
+                        .thenCompose(account -> verifyIssuer(token).thenApply(ignored -> account)))
                 .handle(OAuthBackend::toLoginResult);
     }
 
@@ -101,6 +108,12 @@ public final class OAuthBackend implements AuthBackend {
         return keyCache.find(token.keyId())
                 .thenApply(
                         key -> key.orElseThrow(() -> new InvalidTokenException(prefix + "the provider's public keys")));
+    }
+
+    /** Runs after the signature check, so that only the provider's own tokens can trigger a discovery. */
+    private CompletionStage<?> verifyIssuer(Token token) {
+        IssuerVerifier verifier = issuerVerifiers.get(token.server().provider());
+        return verifier == null ? CompletableFuture.completedFuture(token) : verifier.verify(token.issuer());
     }
 
     private static CompletionStage<LoginResult> refused(String reason) {

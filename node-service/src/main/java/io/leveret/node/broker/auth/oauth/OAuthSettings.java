@@ -1,7 +1,6 @@
 package io.leveret.node.broker.auth.oauth;
 
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,10 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers the resource servers, keyed by id, which is also their audience
  * @param fallbackServer the resource server for tokens that match no audience; null if the audience is verified
- * @param otherIssuers values of {@code iss} that are accepted in addition to the provider's issuer
  */
 public record OAuthSettings(
-        Map<String, ResourceServer> servers,
-        @Nullable ResourceServer fallbackServer,
-        Set<String> otherIssuers,
-        boolean requiresExpiry) {}
+        Map<String, ResourceServer> servers, @Nullable ResourceServer fallbackServer, boolean requiresExpiry) {}

@@ -36,16 +36,26 @@ public record ResourceServer(
     /**
      * @param issuer the issuer URL. Its query, such as Entra ID's {@code ?appid=}, is removed, because neither
      *     discovery nor a token's {@code iss} has one.
-     * @param jwks the JWKS URL; null to discover it from the issuer, if there is one
+     * @param otherIssuers further values of {@code iss} to accept
+     * @param discovery the URL of the discovery document, if there is one
+     * @param jwks the JWKS URL; null to discover it
      */
     public record Provider(
-            @Nullable String issuer, @Nullable WebAddress jwks, ClientTls tls) {
+            @Nullable String issuer,
+            Set<String> otherIssuers,
+            @Nullable WebAddress discovery,
+            @Nullable WebAddress jwks,
+            ClientTls tls) {
         public Provider {
             issuer = issuer == null ? null : issuer.replaceFirst("\\?.*", "");
         }
 
         public boolean publishesKeys() {
-            return issuer != null || jwks != null;
+            return discovery != null || jwks != null;
+        }
+
+        public static boolean isHttps(WebAddress address) {
+            return address.toString().startsWith("https:");
         }
     }
 }

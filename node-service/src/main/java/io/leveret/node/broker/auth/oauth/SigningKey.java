@@ -26,9 +26,19 @@ import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
+import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
+import org.bouncycastle.crypto.util.PrivateKeyFactory;
+import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
+import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +62,7 @@ public final class SigningKey {
         this.requiredAlgorithm = requiredAlgorithm;
     }
 
-    /** Parses a JWK, or a PEM-encoded public key or certificate. */
+    /** Parses a JWK, or a PEM-encoded key or certificate. Only the public part of a private key is kept. */
     public static SigningKey parse(String text) {
         try {
             return text.strip().startsWith("{")
@@ -66,15 +76,37 @@ public final class SigningKey {
     private static PublicKey parsePem(String text) {
         // Strip the indentation that PEM text often has in RabbitMQ's advanced.config.
         try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+", "")))) {
-            Object pem = parser.readObject();
-            if ((pem instanceof X509CertificateHolder certificate ? certificate.getSubjectPublicKeyInfo() : pem)
-                    instanceof SubjectPublicKeyInfo keyInfo) {
-                return new JcaPEMKeyConverter().getPublicKey(keyInfo);
+            for (Object pem = parser.readObject(); pem != null; pem = parser.readObject()) {
+                SubjectPublicKeyInfo keyInfo = publicKeyOf(pem);
+                if (keyInfo != null) {
+                    return new JcaPEMKeyConverter().getPublicKey(keyInfo);
+                }
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             // Fall through to the exception below.
         }
         throw new IllegalArgumentException("expected a public key or a certificate in PEM, or a JWK");
+    }
+
+    private static @Nullable SubjectPublicKeyInfo publicKeyOf(Object pem) throws IOException {
+        if (pem instanceof X509CertificateHolder certificate) {
+            return certificate.getSubjectPublicKeyInfo();
+        } else if (pem instanceof PEMKeyPair pair) {
+            return pair.getPublicKeyInfo();
+        } else if (pem instanceof PrivateKeyInfo privateKey) {
+            AsymmetricKeyParameter publicKey = derivePublicKey(PrivateKeyFactory.createKey(privateKey));
+            return publicKey == null ? null : SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(publicKey);
+        }
+        return pem instanceof SubjectPublicKeyInfo keyInfo ? keyInfo : null;
+    }
+
+    private static @Nullable AsymmetricKeyParameter derivePublicKey(AsymmetricKeyParameter privateKey) {
+        if (privateKey instanceof RSAPrivateCrtKeyParameters rsa) {
+            return new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
+        } else if (privateKey instanceof ECPrivateKeyParameters ec) {
+            return new ECPublicKeyParameters(ec.getParameters().getG().multiply(ec.getD()), ec.getParameters());
+        }
+        return privateKey instanceof Ed25519PrivateKeyParameters edwards ? edwards.generatePublicKey() : null;
     }
 
     /** Parses a JWK. Reads only the fields that define the key, as providers add others that strict parsers reject. */

@@ -35,7 +35,7 @@ final class Token {
 
     Token(String text, OAuthSettings settings, long nowMillis) {
         jws = parse(text);
-        Map<String, Object> payload = jws.getPayload().toJSONObject();
+        Map<String, Object> payload = Claims.parse(jws.getPayload().toString());
         if (payload == null) {
             throw new InvalidTokenException("the token's payload is not a JSON object");
         }
@@ -47,7 +47,10 @@ final class Token {
             throw new InvalidTokenException("the token has neither an audience nor scopes");
         }
         checkHeader(jws, server);
-        checkIssuer(claims, server, settings);
+        if (server.provider().issuer() != null && !(claims.get("iss") instanceof String)) {
+            throw new InvalidTokenException(
+                    "the token has no issuer (expected " + server.provider().issuer() + ")");
+        }
         expiresAtMillis = checkTimes(claims, settings, nowMillis);
         String headerKeyId = jws.getHeader().getKeyID();
         String id = headerKeyId == null ? server.keys().defaultId() : headerKeyId;
@@ -71,6 +74,9 @@ final class Token {
     }
 
     private static ResourceServer findResourceServer(Map<String, Object> claims, OAuthSettings settings) {
+        if (settings.servers().isEmpty()) {
+            throw new InvalidTokenException("auth_oauth2.resource_server_id is not set");
+        }
         List<String> audiences = Claims.spaceSeparated(claims.get("aud"));
         List<String> matches =
                 audiences.stream().filter(settings.servers()::containsKey).toList();
@@ -101,21 +107,6 @@ final class Token {
         }
     }
 
-    private static void checkIssuer(Map<String, Object> claims, ResourceServer server, OAuthSettings settings) {
-        String expected = server.provider().issuer();
-        if (expected == null) {
-            return;
-        }
-        if (!(claims.get("iss") instanceof String issuer)) {
-            throw new InvalidTokenException("the token has no issuer (expected " + expected + ")");
-        } else if (Stream.concat(Stream.of(expected), settings.otherIssuers().stream())
-                .noneMatch(
-                        known -> known.equals(issuer) || (known + "/").equals(issuer) || known.equals(issuer + "/"))) {
-            throw new InvalidTokenException("the token's issuer is " + Claims.quote(issuer) + " (expected " + expected
-                    + "). If that is another name of the same provider, add it to LEVERET_OAUTH2_OTHER_ISSUERS");
-        }
-    }
-
     /** Validates the claims {@code nbf} and {@code exp}, and returns the expiry time. */
     private static long checkTimes(Map<String, Object> claims, OAuthSettings settings, long nowMillis) {
         long validFrom = timeClaimMillis(claims, "nbf", 0);
@@ -142,6 +133,11 @@ final class Token {
 
     ResourceServer server() {
         return server;
+    }
+
+    /** Returns the claim {@code iss}, which {@link IssuerVerifier} checks, or an empty string. */
+    String issuer() {
+        return claims.get("iss") instanceof String issuer ? issuer : "";
     }
 
     String keyId() {

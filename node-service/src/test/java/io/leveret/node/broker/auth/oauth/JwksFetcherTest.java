@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.jwk.RSAKey;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,9 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JwksFetcherTest extends TokenFixture {
     private static final String DISCOVERY = "/realm/.well-known/openid-configuration";
@@ -29,6 +36,8 @@ class JwksFetcherTest extends TokenFixture {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Set<Integer> clientPorts = ConcurrentHashMap.newKeySet();
     private HttpsServer server;
+    private HttpServer plainServer;
+    private String plainBase;
     private String base;
     private String authority;
 
@@ -38,26 +47,37 @@ class JwksFetcherTest extends TokenFixture {
         tls.init(SIGNER.toKeyManagerFactory().getKeyManagers(), null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.createContext("/", exchange -> {
-            String path = exchange.getRequestURI().toString();
-            requests.add(path);
-            clientPorts.add(exchange.getRemoteAddress().getPort());
-            byte[] body =
-                    JSON.writeValueAsString(documents.getOrDefault(path, "")).getBytes(UTF_8);
-            exchange.sendResponseHeaders(documents.containsKey(path) ? 200 : 404, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
+        server.createContext("/", this::respond);
         server.start();
+        plainServer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        plainServer.createContext("/", this::respond);
+        plainServer.start();
+        plainBase = "http://localhost:" + plainServer.getAddress().getPort();
         base = "https://localhost:" + server.getAddress().getPort();
         authority = file(SIGNER.getCertificatePEM()).toString();
         documents.put(DISCOVERY, Map.of("jwks_uri", base + "/keys?app=1"));
         publish("/keys?app=1", jwk("k1", SIGNER));
     }
 
+    private void respond(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().toString();
+        requests.add(path);
+        clientPorts.add(exchange.getRemoteAddress().getPort());
+        Object document = documents.getOrDefault(path, "");
+        byte[] body = JSON.writeValueAsString(document).getBytes(UTF_8);
+        if (document instanceof URI target) {
+            exchange.getResponseHeaders().set("Location", target.toString());
+        }
+        exchange.sendResponseHeaders(
+                document instanceof URI ? 302 : documents.containsKey(path) ? 200 : 404, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
     @AfterEach
     void stop() {
         server.stop(0);
+        plainServer.stop(0);
     }
 
     private static Map<String, Object> jwk(String id, X509Bundle owner) {
@@ -93,7 +113,7 @@ class JwksFetcherTest extends TokenFixture {
         openByDiscovery();
         refusal("clover");
         refusal("tea.with.clover");
-        refusal(token("iss", base + "/other"));
+        refusal(token("iss", base + "/realm", "aud", "other"));
         assertThat(requests).isEmpty();
 
         accepted(issued("k1", SIGNER));
@@ -105,6 +125,117 @@ class JwksFetcherTest extends TokenFixture {
         assertThat(refusal(issued("k1", SIGNER))).contains("not among the provider's public keys");
         assertThat(requests).containsExactly(DISCOVERY, "/keys?app=1", "/keys?app=1");
         assertThat(clientPorts).as("connections are reused").hasSizeLessThan(3);
+    }
+
+    @Test
+    void aTokenMustBeFromTheConfiguredIssuer() throws Exception {
+        variables.put("LEVERET_OAUTH2_OTHER_ISSUERS", "https://second.invalid");
+        openWithKey(
+                "auth_oauth2.issuer = " + base + "/realm?appid=1\nauth_oauth2.https.cacertfile = " + authority
+                        + "\nmanagement.oauth_provider_url = https://public.invalid/realm",
+                "");
+
+        accepted(token("iss", base + "/realm/"));
+        accepted(token("iss", "https://second.invalid"));
+        accepted(token("iss", "https://public.invalid/realm"));
+        assertThat(refusal(token())).contains("no issuer");
+        assertThat(refusal(token("k1", STRANGER, claims("iss", "forged")))).contains("signature");
+        assertThat(requests).isEmpty();
+
+        assertThat(refusal(token("iss", base + "/realm2"))).contains("issuer is", "OTHER_ISSUERS");
+        refusal(token("iss", base + "/realm3"));
+        assertThat(requests).containsExactly(DISCOVERY);
+    }
+
+    /** UAA, AD FS, and Entra ID, whose access tokens may be of another version than its endpoint. */
+    @ParameterizedTest
+    @CsvSource({
+        "issuer, https://uaa.invalid/oauth/token, https://uaa.invalid/oauth/token",
+        "access_token_issuer, http://fs.invalid/adfs/services/trust, http://fs.invalid/adfs/services/trust",
+        "issuer, https://login.microsoftonline.com/TENANT/v2.0, https://sts.windows.net/TENANT/",
+        "issuer, https://sts.windows.net/TENANT/, https://login.microsoftonline.com/TENANT/v2.0"
+    })
+    void theIssuerThatDiscoveryNamesIsAccepted(String field, String named, String issuer) throws Exception {
+        String tenant = "33333333-dddd-4eee-8fff-444444444444";
+        documents.put(DISCOVERY, Map.of("jwks_uri", base + "/keys?app=1", field, named.replace("TENANT", tenant)));
+        openByDiscovery();
+
+        accepted(token("iss", issuer.replace("TENANT", tenant)));
+        assertThat(requests).containsExactly(DISCOVERY, "/keys?app=1");
+        assertThat(refusal(token("iss", "https://sts.windows.net/" + tenant.replace('3', '5') + "/")))
+                .contains("issuer is");
+    }
+
+    @Test
+    void anIssuerIsUndecidedUntilDiscoveryHasSucceeded() throws Exception {
+        documents.remove(DISCOVERY);
+        openWithKey("auth_oauth2.issuer = " + base + "/realm\nauth_oauth2.https.cacertfile = " + authority, "");
+        assertThatThrownBy(() -> logIn(token("iss", "first")))
+                .cause()
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContainingAll("HTTP 404", "issuer is 'first'");
+
+        for (String issuer : List.of("first", "renamed")) {
+            documents.put(DISCOVERY, Map.of("issuer", issuer));
+            clock.addAndGet(JwksCache.MIN_FETCH_INTERVAL.toMillis());
+            accepted(token("iss", issuer));
+        }
+
+        documents.remove(DISCOVERY);
+        clock.addAndGet(JwksCache.MIN_FETCH_INTERVAL.toMillis());
+        assertThat(refusal(token("iss", "first"))).contains("issuer is");
+        accepted(token("iss", "renamed"));
+    }
+
+    @Test
+    void discoveryMayHaveAnotherPathAndParameters() throws Exception {
+        documents.put("/realm/metadata?appid=a%26b", documents.remove(DISCOVERY));
+        open("""
+                auth_oauth2.issuer = %s/realm
+                auth_oauth2.discovery_endpoint_path = metadata
+                auth_oauth2.discovery_endpoint_params.appid = a&b
+                auth_oauth2.https.verify = verify_none
+                auth_oauth2.https.peer_verification = verify_peer
+                """.formatted(base), "");
+
+        accepted(issued("k1", SIGNER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{key_config, [{jwks_url, <<\"BASE/keys?app=1\">>}]}",
+                "{issuer, \"BASE/realm\"}",
+                "{default_oauth_provider, x}, {oauth_providers, #{x => [{jwks_uri, \"BASE/keys?app=1\"}]}}"
+            })
+    void advancedConfigMayUsePlainHttpUnlessThatIsForbidden(String template) throws Exception {
+        String advanced = template.replace("BASE", plainBase);
+        documents.put(DISCOVERY, Map.of("jwks_uri", plainBase + "/keys?app=1"));
+        open("", advanced);
+
+        assertThat(warnings).contains(plainBase, "plain HTTP");
+        accepted(token("iss", plainBase + "/realm"));
+
+        variables.put("LEVERET_OAUTH2_ALLOW_HTTP", "false");
+        assertThatThrownBy(() -> open("", advanced)).hasMessageContaining("plain HTTP");
+    }
+
+    @Test
+    void allowingPlainHttpDoesNotLetAProviderSwitchToIt() throws Exception {
+        variables.put("LEVERET_OAUTH2_ALLOW_HTTP", "true");
+        open("auth_oauth2.jwks_uri = " + plainBase + "/keys?app=1", "");
+        assertThat(warnings).contains("plain HTTP");
+        accepted(token());
+        requests.clear();
+
+        openByDiscovery();
+        assertThat(warnings).isEmpty();
+        documents.put(DISCOVERY, Map.of("jwks_uri", plainBase + "/keys?app=1"));
+        assertOutage("(expected https://)");
+        documents.put(DISCOVERY, Map.of("jwks_uri", base + "/moved"));
+        documents.put("/moved", URI.create(plainBase + "/keys?app=1"));
+        assertOutage("HTTP 302");
+        assertThat(requests).doesNotContain("/keys?app=1");
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.leveret.node.broker.auth.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.LoginResult;
@@ -21,8 +24,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A backend with a clock of its own, and tokens that are signed without the library under test. */
@@ -40,6 +45,8 @@ abstract class TokenFixture {
     Path directory;
 
     AuthBackend backend;
+    /** The lines that were logged when the backend was opened. */
+    String warnings = "";
 
     private static X509Bundle certificate() {
         try {
@@ -63,8 +70,17 @@ abstract class TokenFixture {
 
     void open(String conf, String advanced) throws IOException {
         closeBackend();
-        backend = new BackendsOfFiles(directory, variables, clock::get)
-                .open("oauth2", "auth_oauth2.resource_server_id = rabbitmq\n" + conf, advanced);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.leveret.node.config");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            backend = new BackendsOfFiles(directory, variables, clock::get)
+                    .open("oauth2", "auth_oauth2.resource_server_id = rabbitmq\n" + conf, advanced);
+        } finally {
+            logger.detachAppender(log);
+        }
+        warnings = log.list.stream().map(ILoggingEvent::getFormattedMessage).collect(Collectors.joining("\n"));
     }
 
     /** With the public key of {@link #SIGNER} as k1. */

@@ -13,6 +13,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.interfaces.ECPublicKey;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import javax.crypto.Mac;
@@ -71,18 +72,23 @@ class TokenTest extends TokenFixture {
     }
 
     @Test
-    void aTokenMustBeFromTheConfiguredIssuer() throws Exception {
-        variables.put("LEVERET_OAUTH2_OTHER_ISSUERS", "https://second.invalid");
-        // The static key makes discovery unnecessary.
-        openWithKey("auth_oauth2.issuer = https://login.invalid/shop", "");
+    void theFirstValueOfARepeatedClaimCounts() throws Exception {
+        openWithKey("auth_oauth2.additional_scopes_key = roles", "");
+        String payload = """
+                {"aud":"rabbitmq","sub":"ann","sub":"bob","exp":%d,"flag":true,"nothing":null,
+                 "scope":"openid rabbitmq.tag:first","scope":["rabbitmq.tag:second"],
+                 "roles":{"rabbitmq":["tag:nested"],"rabbitmq":["tag:other"]}}""".formatted(NOW + 60);
+        String header = encoded("{\"alg\":\"RS256\",\"kid\":\"k1\"}".getBytes(UTF_8)) + ".";
 
-        accepted(token("iss", "https://login.invalid/shop/"));
-        accepted(token("iss", "https://second.invalid"));
-        assertThat(refusal(token("iss", "https://login.invalid/shop2"))).contains("issuer is", "OTHER_ISSUERS");
-        assertThat(refusal(token())).contains("no issuer");
+        Account account =
+                accepted(signed(header + encoded(payload.getBytes(UTF_8)), "SHA256withRSA", SIGNER.getKeyPair()));
 
-        openWithKey("auth_oauth2.issuer = https://login.invalid/v2.0?appid=1", "");
-        accepted(token("iss", "https://login.invalid/v2.0"));
+        assertThat(account.name()).hasToString("ann");
+        assertThat(account.tags()).containsExactly("first", "nested");
+        for (String malformed : List.of(payload + "{}", "{\"a\":[1", "{\"a\":" + "[".repeat(20_000))) {
+            assertThat(refusal(header + encoded(malformed.getBytes(UTF_8)) + ".eA"))
+                    .contains("not a JSON object");
+        }
     }
 
     @Test
@@ -216,22 +222,94 @@ class TokenTest extends TokenFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"RSA, RS256, SHA256withRSA", "EC, ES256, SHA256withECDSAinP1363Format", "Ed25519, EdDSA, Ed25519"})
+    void aPrivateKeyStandsForItsPublicKey(String type, String algorithm, String signature) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(type);
+        if (type.equals("EC")) {
+            generator.initialize(256);
+        }
+        KeyPair pair = generator.generateKeyPair();
+        String pem = "-----BEGIN PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(pair.getPrivate().getEncoded())
+                + "\n-----END PRIVATE KEY-----\n";
+        open("auth_oauth2.signing_keys.k = " + file(pem), "");
+
+        accepted(signed(unsigned(Map.of("alg", algorithm, "kid", "k"), claims()), signature, pair));
+    }
+
+    @Test
+    void aliasesClaimsAndProviderKeysMayBeWrittenAsForRabbitMq4() throws Exception {
+        open("""
+                auth_oauth2.scope_aliases.admin = rabbitmq.tag:a rabbitmq.tag:b
+                auth_oauth2.scope_aliases.1.scope = rabbitmq.tag:c
+                auth_oauth2.scope_aliases.1.alias = api://mq.example/viewer
+                auth_oauth2.scope_aliases.2.alias = incomplete
+                auth_oauth2.resource_servers.1.id = shop
+                auth_oauth2.resource_servers.1.scope_aliases.admin = shop.tag:d
+                auth_oauth2.resource_servers.1.preferred_username_claims.1 = email
+                auth_oauth2.default_oauth_provider = staff
+                auth_oauth2.oauth_providers.staff.signing_keys.k1 = %s
+                auth_oauth2.oauth_providers.staff.default_key = k1
+                auth_oauth2.oauth_providers.staff.algorithms.1 = RS256
+                """.formatted(file(pem(SIGNER.getKeyPair()))), "");
+
+        assertThat(warnings).isEmpty();
+        assertThat(accepted(token("scope", "admin api://mq.example/viewer incomplete"))
+                        .tags())
+                .containsExactly("a", "b", "c");
+        Account shop = accepted(token("aud", "shop", "scope", "admin", "email", "e"));
+        assertThat(shop.tags()).containsExactly("d");
+        assertThat(shop.name()).hasToString("e");
+        accepted(withHeader(Map.of("alg", "RS256")));
+        assertThat(refusal(withHeader(Map.of("alg", "RS512")))).contains("(expected RS256)");
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "verify_aud = true | | 'rabbitmq' has no signing keys",
-                "issuer = http://login.invalid | | LEVERET_OAUTH2_ISSUER: invalid URL",
+                "{key_config, []} | 'rabbitmq' has no signing keys",
+                "{key_config, [{jwks_url, undefined}, {cacertfile, undefined}]} | 'rabbitmq' has no signing keys",
+                "{resource_server_id, undefined} | it has no audience",
+                "{default_oauth_provider, <<\"x\">>} | provider 'x' is not in",
+                "{issuer, \"login\"} | LEVERET_OAUTH2_ISSUER: not a URL",
+                "{key_config, [{algorithms, [<<\"RS256\">>, <<\"ES256K\">>]}]} | invalid algorithm \"ES256K\"",
+                "{key_config, [{signing_keys, #{k => {pem, \"clover\"}}}]} | expected a public key",
+                "{key_config, [{signing_keys, #{k => {json, \"{clover\"}}}]} | not valid JSON",
+                "{key_config, [{signing_keys, #{k => \"clover\"}}]} | expected {pem_file, Path}",
+                "{resource_servers, #{s => [{label, \"clover\"}]}} | s, label: unknown",
+                "{resource_servers, #{s => [{key_config, [{jwks_url, \"clover\"}]}]}} | jwks_url: unknown",
+                "{default_oauth_provider, x}, {oauth_providers, #{x => [{https, [{versions, [a]}]}]}} | versions: unknown",
+                "{default_oauth_provider, x}, {oauth_providers, #{x => [{https, [{crl_check, best_effort}]}]}} | revocation"
+            })
+    void settingsWithWhichRabbitMqStartsCauseAWarningWithoutASecret(String advanced, String warning) throws Exception {
+        open("", advanced);
+
+        assertThat(warnings).contains(warning).doesNotContain("clover");
+        refusal(token());
+    }
+
+    @Test
+    void aMisspeltProviderKeyInRabbitMqConfStopsTheStart() {
+        assertThatThrownBy(() -> open("auth_oauth2.oauth_providers.x.isuer = a", ""))
+                .hasMessageContaining("rabbitmq.conf:2 auth_oauth2.oauth_providers.x.isuer: unknown");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "issuer = http://login.invalid | | LEVERET_OAUTH2_ISSUER: http://login.invalid/",
+                "jwks_url = http://ann:clover@login.invalid | | or set LEVERET_OAUTH2_ALLOW_HTTP=true",
+                "jwks_url = http://login.invalid/keys | {issuer, \"http://login.invalid\"} | JWKS_URL: http://",
                 "jwks_url = ftp://ann:clover@login.invalid | | LEVERET_OAUTH2_JWKS_URL: invalid URL",
                 "algorithms.1 = none | | invalid algorithm \"none\"",
                 "signing_keys.k = /absent | | key 'k': cannot read /absent",
                 "https.cacertfile = /absent | | cacertfile /absent cannot be read",
-                "default_oauth_provider = x | | provider 'x' is not in",
-                "oauth_providers.x.isuer = a | | x: invalid key \"isuer\"",
-                "oauth_providers.x.https.crl_check = true | | revocation lists",
-                "verify_aud = true | {key_config, [{signing_keys, #{k => {pem, \"clover\"}}}]} | expected a public key",
-                "verify_aud = true | {key_config, [{signing_keys, #{k => {json, \"{clover\"}}}]} | not valid JSON",
-                "verify_aud = true | {key_config, [{signing_keys, #{k => \"clover\"}}]} | expected {pem_file, Path}",
+                "oauth_providers.x.https.crl_check = true | {default_oauth_provider, x} | revocation lists",
+                "default_oauth_provider = x | {oauth_providers, #{x => clover}} | PROVIDERS, x: expected a map",
                 "verify_aud = true | {scope_aliases, [clover]} | SCOPE_ALIASES: expected a map"
             })
     void wrongSettingsStopTheStartWithoutASecret(String conf, String advanced, String reason) {
