@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.admin.security.LoginSettings;
+import io.leveret.admin.sso.ProviderSettings;
+import io.leveret.admin.sso.ProviderSettings.Trust;
+import io.leveret.admin.sso.SsoSettings;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,38 @@ class LoginConfigurationTest {
         assertThat(settings.hasBasicAuth()).isEqualTo(hasBasicAuth);
         assertThat(settings.hasPasswordForm()).isEqualTo(hasForm);
         assertThat(settings.sso() != null).isEqualTo(hasSso);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "OAUTH2_DEFAULT_PROVIDER  | staff                                     | https://staff.example/a | ''   | CA_FILE",
+                "OAUTH2_DEFAULT_PROVIDER  | lab                                       | https://lab.example     | ''   | ANY",
+                "OAUTH2_RESOURCE_SERVERS  | [{a, [{id, mq}, {oauth_provider_id, lab}]}] | https://lab.example   | mq   | ANY",
+                "OAUTH2_DEFAULT_PROVIDER  | ''                                        | https://top.example     | ''   | ANY",
+                "ADMIN_OAUTH_PROVIDER_URL | https://public.example/ | https://public.example | '' | CA_FILE_AND_JAVA"
+            })
+    void theProviderIsThatOfTheResourceServer(String name, String value, String url, String audience, Trust trust) {
+        Map<String, String> variables = singleSignOnWith("OAUTH_PROVIDER_URL", "");
+        variables.put("LEVERET_OAUTH2_ISSUER", "https://top.example?appid=1");
+        variables.put("LEVERET_OAUTH2_TLS_VERIFY", "verify_none");
+        variables.put("LEVERET_OAUTH2_PROVIDERS", """
+                #{staff => [{issuer, "https://staff.example/a"}, {https, [{cacertfile, "/staff.pem"}]}],
+                  lab => [{issuer, "https://lab.example"}, {https, [{peer_verification, verify_none}]}]}""");
+        variables.put("LEVERET_" + name, value);
+
+        SsoSettings sso = LoginConfiguration.read(each -> variables.getOrDefault(each, ""))
+                .sso();
+
+        assertThat(sso.resourceServerId()).isEqualTo(audience);
+        assertThat(sso.provider())
+                .isEqualTo(new ProviderSettings(
+                        url + "/.well-known/openid-configuration",
+                        "",
+                        "",
+                        value.equals("staff") ? "/staff.pem" : "",
+                        trust));
     }
 
     @ParameterizedTest

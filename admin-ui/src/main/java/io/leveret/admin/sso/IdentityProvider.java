@@ -1,5 +1,7 @@
 package io.leveret.admin.sso;
 
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
 import java.net.URI;
 import java.text.ParseException;
@@ -7,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.security.oauth2.client.oidc.authentication.OidcIdTokenValidator;
@@ -15,7 +18,6 @@ import org.springframework.security.oauth2.core.AuthorizationGrantType;
 import org.springframework.security.oauth2.core.ClientAuthenticationMethod;
 import org.springframework.security.oauth2.core.OAuth2AuthorizationException;
 import org.springframework.security.oauth2.core.oidc.OidcScopes;
-import org.springframework.security.oauth2.jose.jws.SignatureAlgorithm;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.web.client.RestClient;
@@ -30,12 +32,12 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record IdentityProvider(
         ClientRegistration registration,
-        String keysUrl,
+        List<String> keysUrls,
         @Nullable String logoutUrl,
         RestClient http) {
 
     static IdentityProvider discover(SsoSettings settings, RestClient http) {
-        String url = settings.discoveryUrl();
+        String url = settings.provider().discoveryUrl();
         JsonNode document;
         try {
             document = JsonMapper.shared().readTree(get(http, url));
@@ -58,11 +60,26 @@ record IdentityProvider(
                 .tokenUri(requireUrl(document, "token_endpoint", url))
                 .build();
         String logoutField = "end_session_endpoint";
+        String logoutUrl = document.hasNonNull(logoutField)
+                ? requireUrl(document, logoutField, url)
+                : settings.provider().logoutUrl();
         return new IdentityProvider(
-                registration,
-                requireUrl(document, "jwks_uri", url),
-                document.hasNonNull(logoutField) ? requireUrl(document, logoutField, url) : null,
-                http);
+                registration, keysUrls(settings.provider(), document), logoutUrl.isEmpty() ? null : logoutUrl, http);
+    }
+
+    /** Returns the discovered JWKS URL and the configured one. Discovery over HTTPS must not lead to plain HTTP. */
+    private static List<String> keysUrls(ProviderSettings provider, JsonNode document) {
+        String discovered = document.path("jwks_uri").asString("");
+        boolean isDowngrade = provider.discoveryUrl().startsWith("https:") && discovered.startsWith("http:");
+        List<String> urls = Stream.of(isDowngrade ? "" : discovered, provider.keysUrl())
+                .filter(SsoSettings::isUrl)
+                .distinct()
+                .toList();
+        if (urls.isEmpty()) {
+            throw new ProviderException("The discovery document " + provider.discoveryUrl() + " has no valid jwks_uri"
+                    + (isDowngrade ? " with HTTPS" : "") + ". Set auth_oauth2.jwks_url.");
+        }
+        return urls;
     }
 
     /** Prefers sending the secret in the form body, as clients registered for RabbitMQ's UI are set up that way. */
@@ -92,9 +109,17 @@ record IdentityProvider(
         }
     }
 
-    /** Whether the provider is Microsoft Entra ID (v2), which rejects logins with a {@code resource} parameter. */
-    boolean isEntra() {
-        return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
+    /** Whether this is the v2.0 endpoint of Microsoft Entra ID, which rejects a {@code resource} parameter. */
+    boolean isEntraV2() {
+        return issuer().matches(".*/v2\\.0/?");
+    }
+
+    private boolean isEntra() {
+        return isEntraV2() || issuer().matches("https://sts\\.(windows\\.net|chinacloudapi\\.cn)/.*");
+    }
+
+    private String issuer() {
+        return String.valueOf(registration.getProviderDetails().getIssuerUri());
     }
 
     /**
@@ -113,14 +138,23 @@ record IdentityProvider(
 
     /** Returns an ID token decoder. It does not cache keys, as logins are rare and rotated keys must work. */
     JwtDecoder idTokenDecoder() {
-        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(fetchKeys()))
-                .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
-                .build();
+        NimbusJwtDecoder decoder =
+                new NimbusJwtDecoder(new IdTokenProcessor((selector, context) -> findKeys(selector)));
         decoder.setJwtValidator(new OidcIdTokenValidator(registration));
         return decoder;
     }
 
-    private JWKSet fetchKeys() {
+    private List<JWK> findKeys(JWKSelector selector) {
+        for (String url : keysUrls) {
+            List<JWK> keys = selector.select(fetchKeys(url));
+            if (!keys.isEmpty()) {
+                return keys;
+            }
+        }
+        return List.of();
+    }
+
+    private JWKSet fetchKeys(String keysUrl) {
         try {
             return JWKSet.parse(get(http, keysUrl));
         } catch (ParseException e) {

@@ -65,7 +65,7 @@ public final class OidcClient {
 
     public OidcClient(SsoSettings settings, Clock clock) {
         this.settings = settings;
-        this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.caFile()))::obtain;
+        this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.provider()))::obtain;
         this.discoveries = new CallCoalescer<>(DISCOVERY_TTL, clock);
         this.renewals = new CallCoalescer<>(RENEWAL_TTL, clock);
     }
@@ -94,7 +94,7 @@ public final class OidcClient {
     public Redirect startLogin(HttpServletRequest request, String callback, boolean hasResource, boolean forcePrompt) {
         IdentityProvider provider = withLoginPermit(this::provider);
         ClientRegistration registration = provider.registration();
-        boolean sendResource = hasResource && !provider.isEntra();
+        boolean sendResource = hasResource && !provider.isEntraV2();
         DefaultOAuth2AuthorizationRequestResolver resolver =
                 new DefaultOAuth2AuthorizationRequestResolver(id -> registration, "/login");
         resolver.setAuthorizationRequestCustomizer(OAuth2AuthorizationRequestCustomizers.withPkce()

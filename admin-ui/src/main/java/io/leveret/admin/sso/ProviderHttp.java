@@ -1,5 +1,6 @@
 package io.leveret.admin.sso;
 
+import io.leveret.admin.sso.ProviderSettings.Trust;
 import io.leveret.model.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,8 +13,13 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.HttpStatusCode;
@@ -33,12 +39,11 @@ final class ProviderHttp {
 
     private ProviderHttp() {}
 
-    /** Creates the client. {@code caFile} is a PEM file with CA certificates, or empty for the default trust store. */
-    static RestClient client(String caFile) {
+    static RestClient client(ProviderSettings provider) {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        if (!caFile.isEmpty()) {
-            http.sslContext(createSslContext(caFile));
+        if (!provider.caFile().isEmpty() || provider.trust() == Trust.ANY) {
+            http.sslContext(createSslContext(provider));
         }
         JdkClientHttpRequestFactory requestFactory = new JdkClientHttpRequestFactory(http.build());
         requestFactory.setReadTimeout(TIMEOUT);
@@ -54,21 +59,40 @@ final class ProviderHttp {
                 .build();
     }
 
-    private static SSLContext createSslContext(String file) {
-        try (InputStream pem = Files.newInputStream(Path.of(file))) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate cert : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry("ca" + store.size(), cert);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
+    private static SSLContext createSslContext(ProviderSettings provider) {
+        try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            TrustManager trust =
+                    provider.trust() == Trust.ANY ? new InsecureTrustManager() : trustManager(loadCas(provider));
+            context.init(null, new TrustManager[] {trust}, null);
             return context;
         } catch (IOException | GeneralSecurityException e) {
-            throw new ProviderException("LEVERET_OAUTH2_CA of the admin: " + Causes.cannotRead(file, e));
+            throw new ProviderException(
+                    "The admin's CA file for the identity provider: " + Causes.cannotRead(provider.caFile(), e));
         }
+    }
+
+    private static KeyStore loadCas(ProviderSettings provider) throws IOException, GeneralSecurityException {
+        List<Certificate> cas = new ArrayList<>();
+        try (InputStream pem = Files.newInputStream(Path.of(provider.caFile()))) {
+            cas.addAll(CertificateFactory.getInstance("X.509").generateCertificates(pem));
+        }
+        if (provider.trust() == Trust.CA_FILE_AND_JAVA) {
+            cas.addAll(List.of(trustManager(null).getAcceptedIssuers()));
+        }
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (Certificate ca : cas) {
+            store.setCertificateEntry("ca" + store.size(), ca);
+        }
+        return store;
+    }
+
+    /** @param cas null for Java's trust store */
+    private static X509TrustManager trustManager(@Nullable KeyStore cas) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(cas);
+        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     /** Sends a request and buffers the response. 400, 401 and 403 are passed on, as they may carry OAuth 2 errors. */

@@ -5,8 +5,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 
 /**
- * The OpenID Connect client settings. Unset values are empty. {@code metadataUrl} overrides the standard discovery
- * path, and {@code caFile} (PEM) overrides Java's trust store.
+ * The OpenID Connect client settings. Unset values are empty.
  *
  * @param resourceServerId the audience that the nodes expect
  */
@@ -17,7 +16,7 @@ public record SsoSettings(
         String providerUrl,
         String metadataUrl,
         String resourceServerId,
-        String caFile) {
+        ProviderSettings provider) {
 
     /** Whether the text is an absolute HTTP or HTTPS URL. */
     public static boolean isUrl(String text) {
@@ -27,12 +26,6 @@ public record SsoSettings(
         } catch (URISyntaxException e) {
             return false;
         }
-    }
-
-    String discoveryUrl() {
-        return metadataUrl.isEmpty()
-                ? providerUrl.replaceFirst("/$", "") + "/.well-known/openid-configuration"
-                : metadataUrl;
     }
 
     @Override

@@ -12,6 +12,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,8 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An identity provider that answers what a test tells it to, also what a real one never would. */
@@ -33,30 +36,37 @@ final class FakeProvider {
     volatile int tokenStatus = 200;
     volatile Map<String, Object> tokenResponse = Map.of();
     volatile boolean isDown;
-    volatile String issuerPath = "";
+    /** The discovery document. */
+    final Map<String, Object> metadata = new ConcurrentHashMap<>();
+
+    final ECKey customKey = newKey();
     volatile CompletableFuture<Boolean> responding = CompletableFuture.completedFuture(true);
     final List<String> origins = new CopyOnWriteArrayList<>();
 
     private final HttpServer server;
 
     FakeProvider() {
+        this(null);
+    }
+
+    /** Serves HTTPS with this context, or plain HTTP if it is null. */
+    FakeProvider(SSLContext tls) {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server = tls == null ? HttpServer.create(address, 0) : HttpsServer.create(address, 0);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
-        Supplier<Map<String, Object>> discovery = () -> Map.of(
-                "issuer",
-                url() + issuerPath,
-                "authorization_endpoint",
-                url() + "/authorize",
-                "token_endpoint",
-                url() + "/token",
-                "jwks_uri",
-                url() + "/keys",
-                "end_session_endpoint",
-                url() + "/logout?tenant=a%20b");
-        server.createContext("/.well-known/openid-configuration", exchange -> send(exchange, 200, discovery.get()));
+        if (server instanceof HttpsServer https) {
+            https.setHttpsConfigurator(new HttpsConfigurator(tls));
+        }
+        metadata.put("issuer", url());
+        metadata.put("authorization_endpoint", url() + "/authorize");
+        metadata.put("token_endpoint", url() + "/token");
+        metadata.put("jwks_uri", url() + "/keys");
+        metadata.put("end_session_endpoint", url() + "/logout?tenant=a%20b");
+        server.createContext("/.well-known/openid-configuration", exchange -> send(exchange, 200, metadata));
+        server.createContext("/custom-keys", exchange -> send(exchange, 200, new JWKSet(customKey).toJSONObject()));
         server.createContext("/keys", exchange -> send(exchange, 200, new JWKSet(key).toJSONObject()));
         server.createContext("/token", exchange -> {
             tokenRequests.add(fields(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
@@ -68,14 +78,15 @@ final class FakeProvider {
 
     static ECKey newKey() {
         try {
-            return new ECKeyGenerator(Curve.P_256).generate();
+            return new ECKeyGenerator(Curve.P_256).keyIDFromThumbprint(true).generate();
         } catch (JOSEException e) {
             throw new IllegalStateException(e);
         }
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
+                + server.getAddress().getPort();
     }
 
     /** The claims of a valid ID token. */
@@ -83,7 +94,7 @@ final class FakeProvider {
         long now = Instant.now().getEpochSecond();
         return new HashMap<>(Map.of(
                 "iss",
-                url() + issuerPath,
+                metadata.get("issuer"),
                 "aud",
                 "ui",
                 "sub",
