@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param dnsName a name that resolves to the addresses of all nodes, or null
  * @param minFounders the minimum number of nodes needed to form a new cluster
  * @param contacts the control host:port of nodes whose cluster to join; if empty, this node may form a new one
+ * @param targetClusterSize the number of members at which the cluster counts as complete, for health checks
  */
-public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<String> contacts) {
+public record DiscoverySettings(
+        @Nullable String dnsName, int minFounders, List<String> contacts, int targetClusterSize) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";
     private static final String EXPECTED_NODES = "LEVERET_EXPECTED_NODES";
+    private static final String TARGET_SIZE = "LEVERET_TARGET_CLUSTER_SIZE";
     private static final String JOIN = "LEVERET_JOIN";
 
     /** @throws ConfigException if a setting is invalid */
@@ -31,7 +34,9 @@ public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<
         if (!contacts.isEmpty() && dnsName != null) {
             throw new ConfigException(JOIN + " and " + DNS + " are mutually exclusive. Set only one");
         }
-        return new DiscoverySettings(dnsName, Integer.parseInt(expected), contacts);
+        int minFounders = Integer.parseInt(expected);
+        long targetSize = NodeLimits.number(env, TARGET_SIZE, minFounders, 0, Long.MAX_VALUE);
+        return new DiscoverySettings(dnsName, minFounders, contacts, (int) Math.min(targetSize, Integer.MAX_VALUE));
     }
 
     /** Whether these settings imply that the cluster has other nodes. */

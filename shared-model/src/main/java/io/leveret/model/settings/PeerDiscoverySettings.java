@@ -37,7 +37,10 @@ final class PeerDiscoverySettings {
         this.report = report;
     }
 
-    void set(Setting setting) {
+    void set(Setting setting, Map<String, String> vars) {
+        if (setting.key().equals(SIZE_KEY)) {
+            vars.put("LEVERET_TARGET_CLUSTER_SIZE", setting.value());
+        }
         if (setting.key().startsWith(NODES_KEY_PREFIX)) {
             nodes.add(setting.value());
         } else {

@@ -111,7 +111,7 @@ final class SettingsTranslator {
     private void translateSpecialCase(Setting setting, String value, String variable) {
         String key = setting.key();
         if (key.startsWith("cluster_formation.")) {
-            discovery.set(setting);
+            discovery.set(setting, vars);
         } else if (key.startsWith("loopback_users")) {
             updateLoopbackUsers(key, value);
         } else if (key.startsWith(OAuthKeys.PREFIX)) {

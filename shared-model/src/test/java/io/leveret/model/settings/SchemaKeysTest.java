@@ -26,7 +26,6 @@ class SchemaKeysTest {
     private static final Set<String> NOT_ALONE = Set.of(
             "cluster_formation.dns.hostname",
             "cluster_formation.peer_discovery_backend",
-            "cluster_formation.target_cluster_size_hint",
             "default_policies.operator.one.classic_queues.ha_params",
             "default_policies.operator.one.classic_queues.ha_sync_mode",
             "default_policies.operator.one.queue_pattern",

@@ -167,6 +167,7 @@ class SettingsMeaningTest {
                 "max_message_size = 268435456 | LEVERET_MAX_MESSAGE_SIZE | 134217728",
                 "ranch_connection_max = 9;connection_max = 10 | LEVERET_CONNECTION_MAX | 9",
                 "connection_max = 10;ranch_connection_max = infinity | LEVERET_CONNECTION_MAX | 10",
+                "cluster_formation.target_cluster_size_hint = 5 | LEVERET_TARGET_CLUSTER_SIZE | 5",
                 "prometheus.tcp.listener = none | LEVERET_METRICS_PORT | none",
                 "[{rabbit, [{default_consumer_prefetch, {false, 250}}]}]. | LEVERET_DEFAULT_CONSUMER_PREFETCH | 250",
                 "[{rabbit, [{default_consumer_prefetch, {true, 9}}]}]. | LEVERET_DEFAULT_CHANNEL_PREFETCH | 9",
