@@ -3,6 +3,7 @@ package io.leveret.admin;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.model.settings.SecretFile;
 import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -31,10 +32,11 @@ public class AdminApplication {
             System.exit(EXIT_CONFIG);
             return;
         }
+        SecretFile.warning(env).ifPresent(warning -> System.err.println("warning: " + warning));
         SpringApplication app = new SpringApplication(AdminApplication.class);
         app.setDefaultProperties(properties);
         if (properties.containsKey("server.ssl.bundle")) {
-            app.addInitializers(context -> context.addProtocolResolver(AdminProperties.privateKey(env)));
+            app.addInitializers(context -> AdminProperties.pemFiles(env).forEach(context::addProtocolResolver));
         }
         app.run(args);
     }

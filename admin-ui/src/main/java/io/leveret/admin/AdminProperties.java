@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives Spring properties from the {@code LEVERET_*} environment variables. */
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String PORT = "LEVERET_ADMIN_PORT";
+    private static final String TLS_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
+    private static final String TLS_KEY = "LEVERET_ADMIN_TLS_KEY";
+    private static final String TLS_CA = "LEVERET_ADMIN_TLS_CA";
     private static final String TLS_VERIFY_PEER = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String TLS_VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
     private static final String PATH_PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
@@ -64,12 +68,12 @@ final class AdminProperties {
         checkProxies(env.getOrDefault(PROXIES, ""));
         // Validate early, so that an invalid value stops the admin with a clear message before Spring starts.
         LoginConfiguration.read(variables(env));
-        String certificate = env.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
+        String certificate = env.getOrDefault(TLS_CERTIFICATE, "");
         if (!certificate.isBlank()) {
             props.put("server.ssl.bundle", "admin");
             props.put(BUNDLE_PREFIX + "reload-on-update", true);
             props.put(BUNDLE_PREFIX + "keystore.certificate", certificate);
-            props.put(BUNDLE_PREFIX + "keystore.private-key", privateKey(env).location());
+            props.put(BUNDLE_PREFIX + "keystore.private-key", env.getOrDefault(TLS_KEY, ""));
             String versions = env.getOrDefault(TLS_VERSIONS, "").strip();
             if (!versions.isEmpty()) {
                 props.put(BUNDLE_PREFIX + "options.enabled-protocols", parseTlsVersions(versions));
@@ -96,9 +100,12 @@ final class AdminProperties {
         }
     }
 
-    /** Returns the HTTPS private key, which is also registered as a Spring protocol resolver. */
-    static PemKey privateKey(Map<String, String> env) {
-        return new PemKey(env.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), env.get("LEVERET_ADMIN_TLS_PASSWORD"));
+    /** Returns the Spring protocol resolvers that decode the HTTPS files and decrypt the key. */
+    static List<PemKey> pemFiles(Map<String, String> env) {
+        return Stream.of(TLS_KEY, TLS_CERTIFICATE, TLS_CA)
+                .map(name -> new PemKey(env.getOrDefault(name, ""), env.get("LEVERET_ADMIN_TLS_PASSWORD")))
+                .filter(file -> !file.location().isBlank())
+                .toList();
     }
 
     /** Validates the port. 0 is allowed, and makes Spring pick a free port. */
@@ -133,7 +140,7 @@ final class AdminProperties {
         if (!flag(env, TLS_VERIFY_PEER)) {
             return;
         }
-        String authorities = env.getOrDefault("LEVERET_ADMIN_TLS_CA", "");
+        String authorities = env.getOrDefault(TLS_CA, "");
         if (authorities.isBlank()) {
             throw new InvalidSettingsException(
                     List.of(TLS_VERIFY_PEER + "=true needs LEVERET_ADMIN_TLS_CA (management.ssl.cacertfile)"));

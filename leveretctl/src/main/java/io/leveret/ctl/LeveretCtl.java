@@ -17,6 +17,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.model.settings.SecretFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -110,6 +111,7 @@ public final class LeveretCtl {
             return e.status();
         } catch (NodeUnreachableException e) {
             printError(String.valueOf(e.getMessage()));
+            SecretFile.warning(env).ifPresent(warning -> printError("Warning: " + warning));
             return CtlException.UNAVAILABLE;
         }
     }

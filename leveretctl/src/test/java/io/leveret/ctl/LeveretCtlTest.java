@@ -57,6 +57,7 @@ class LeveretCtlTest extends CtlTest {
         Run wrongSecret = run("another secret of letters", new String[] {"list_users"});
         assertThat(wrongSecret.status()).isEqualTo(69);
         assertThat(wrongSecret.err()).contains("unable to perform an operation on node 'rabbit1@localhost'");
+        assertThat(run("\uFEFF" + SECRET, new String[] {"list_users"}).err()).contains("a byte order mark is part of");
         server.stop(0);
         Run gone = run("-n", "rabbit9@localhost", "list_users");
         assertThat(gone.status()).isEqualTo(69);

@@ -1,8 +1,8 @@
 package io.leveret.admin.cluster;
 
 import io.leveret.model.Causes;
+import io.leveret.model.settings.SecretFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ public record ClusterSettings(
                     "set LEVERET_SECRET_FILE or LEVERET_SECRET: the nodes refuse requests without the cluster's secret");
         }
         try {
-            return Files.readString(Path.of(secretFile)).strip();
+            return SecretFile.read(Path.of(secretFile.strip()));
         } catch (IOException e) {
             throw new IllegalStateException("LEVERET_SECRET_FILE: " + Causes.cannotRead(secretFile, e), e);
         }

@@ -2,6 +2,7 @@ package io.leveret.ctl.client;
 
 import io.leveret.model.Causes;
 import io.leveret.model.settings.Cookie;
+import io.leveret.model.settings.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ public record ClusterSecret(Map<String, String> env, Map<String, String> options
         }
         Path file = secretFile();
         try {
-            return (file == null ? secretFromEnv() : Files.readString(file)).strip();
+            return file == null ? secretFromEnv().strip() : SecretFile.read(file);
         } catch (IOException e) {
             throw new CtlException(
                     CtlException.UNAVAILABLE,

@@ -1,5 +1,6 @@
 package io.leveret.ctl.local;
 
+import io.leveret.model.settings.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ record ClusterDirectory(Path path) {
             if (!Files.isReadable(Path.of(configuredFile))) {
                 throw new LocalCommandException("LEVERET_SECRET_FILE: " + configuredFile + " cannot be read");
             }
-            configured = Files.readString(Path.of(configuredFile)).strip();
+            configured = SecretFile.read(Path.of(configuredFile));
         }
         Path file = path.resolve("secret");
         if (!Files.exists(file) || Files.size(file) == 0) {
@@ -117,7 +118,7 @@ record ClusterDirectory(Path path) {
             new SecureRandom().nextBytes(random);
             Files.writeString(file, configured.isEmpty() ? Base64.getEncoder().encodeToString(random) : configured);
         }
-        if (!configured.isEmpty() && !configured.equals(Files.readString(file).strip())) {
+        if (!configured.isEmpty() && !configured.equals(SecretFile.read(file))) {
             throw new LocalCommandException("the cluster in " + path + " has another secret than LEVERET_SECRET_FILE or"
                     + " LEVERET_SECRET. Unset these, or use another --data");
         }

@@ -2,13 +2,13 @@ package io.leveret.node.config;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Values;
+import io.leveret.model.settings.SecretFile;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.bridge.shovel.ShovelFile;
 import io.leveret.node.runtime.LocalAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +130,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     private static String readSecretFile(String file) {
         try {
-            return Files.readString(Path.of(file)).strip();
+            return SecretFile.read(Path.of(file));
         } catch (IOException e) {
             throw new ConfigException("LEVERET_SECRET_FILE: " + Causes.cannotRead(file, e));
         }

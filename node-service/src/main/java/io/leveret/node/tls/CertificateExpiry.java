@@ -1,6 +1,7 @@
 package io.leveret.node.tls;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.PemFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,13 +25,13 @@ public final class CertificateExpiry {
     /** Returns the expiry time of each certificate in this node's chain, leaf first. Throws if it is unreadable. */
     public static List<Instant> ofChain(TlsFiles files) {
         return expiryTimes(() ->
-                files.key() == null ? readPkcs12(files.certificate(), files.password()) : readPem(files.certificate()));
+                files.key() == null ? readPkcs12(files.certificate(), files.password()) : PemFile.readCertificates(files.certificate()));
     }
 
     /** Returns the expiry time of each CA certificate, if any are configured. Throws if their file is unreadable. */
     public static List<Instant> ofAuthorities(TlsFiles files) {
         Path caFile = files.authorities();
-        return caFile == null ? List.of() : expiryTimes(() -> readPem(caFile));
+        return caFile == null ? List.of() : expiryTimes(() -> PemFile.readCertificates(caFile));
     }
 
     @FunctionalInterface
@@ -49,12 +49,6 @@ public final class CertificateExpiry {
             throw new UncheckedIOException(new IOException("cannot read a certificate: " + Causes.describe(e), e));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Collection<? extends Certificate> readPem(Path file) throws IOException, GeneralSecurityException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return CertificateFactory.getInstance("X.509").generateCertificates(in);
         }
     }
 

@@ -1,17 +1,15 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.server.PemFile;
 import io.leveret.model.server.PemKey;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -183,8 +181,7 @@ public record ClientTls(
             return null;
         }
         try {
-            PemSslStore store = PemSslStore.load(PemSslStoreDetails.forCertificate(
-                            Path.of(certificate).toUri().toString())
+            PemSslStore store = PemSslStore.load(PemSslStoreDetails.forCertificate(PemFile.read(Path.of(certificate)))
                     .withPrivateKey(new PemKey(Path.of(key).toUri().toString(), keyPassword).read()));
             KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(new PemSslStoreBundle(store, null).getKeyStore(), new char[0]);
@@ -201,9 +198,9 @@ public record ClientTls(
         KeyStore store = null;
         if (authorities != null) {
             store = KeyStore.getInstance(KeyStore.getDefaultType());
-            try (InputStream in = Files.newInputStream(Path.of(authorities))) {
+            try {
                 store.load(null, null);
-                for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                for (Certificate ca : PemFile.readCertificates(Path.of(authorities))) {
                     store.setCertificateEntry("authority-" + store.size(), ca);
                 }
             } catch (IOException | InvalidPathException e) {

@@ -1,6 +1,7 @@
 package io.leveret.node.tls;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.PemFile;
 import io.leveret.model.server.PemKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ record LoadedTlsFiles(
         Path caFile = files.authorities();
         try {
             X509ExtendedKeyManager keyManager = loadKeyManager(files);
-            X509ExtendedTrustManager trust = caFile == null ? null : readOrFail(caFile, () -> loadTrustManager(caFile));
+            X509ExtendedTrustManager trust = caFile == null ? null : loadTrustManager(caFile);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     new X509ExtendedKeyManager[] {keyManager}, trust == null ? null : new TrustManager[] {trust}, null);
@@ -63,7 +64,7 @@ record LoadedTlsFiles(
             stores = new JksSslStoreBundle(new JksSslStoreDetails("PKCS12", null, uri(file), password), null);
         } else {
             PemSslStore store = Objects.requireNonNull(PemSslStore.load(
-                    PemSslStoreDetails.forCertificate(uri(file)).withPrivateKey(key.read())));
+                    PemSslStoreDetails.forCertificate(PemFile.read(file)).withPrivateKey(key.read())));
             X509Certificate leaf = readOrFail(file, store::certificates).get(0);
             if (!isKeyPair(readOrFail(key, store::privateKey), leaf.getPublicKey())) {
                 throw new IllegalStateException(
@@ -75,9 +76,9 @@ record LoadedTlsFiles(
     }
 
     private static X509ExtendedTrustManager loadTrustManager(Path caFile) {
+        PemSslStoreDetails authorities = PemSslStoreDetails.forCertificate(PemFile.read(caFile));
         return (X509ExtendedTrustManager)
-                managers(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(uri(caFile))))
-                        .getTrustManagers()[0];
+                readOrFail(caFile, () -> managers(new PemSslStoreBundle(null, authorities)).getTrustManagers()[0]);
     }
 
     /** Adds the file name to any exception, because Spring's exceptions omit it. */

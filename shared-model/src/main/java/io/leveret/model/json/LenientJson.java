@@ -1,5 +1,6 @@
 package io.leveret.model.json;
 
+import io.leveret.model.TextFile;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -60,20 +61,21 @@ public final class LenientJson {
         this.pos = contentStart();
     }
 
-    /** Parses UTF-8 encoded JSON. */
-    public static @Nullable Object read(byte[] utf8) throws NotJsonException {
-        return read(utf8, Integer.MAX_VALUE, null);
+    /** Parses JSON in UTF-8 or UTF-16. */
+    public static @Nullable Object read(byte[] bytes) throws NotJsonException {
+        return read(bytes, Integer.MAX_VALUE, null);
     }
 
     /**
-     * Parses UTF-8 encoded JSON with bounded memory. A parsed value can be 30 times as large as its text.
+     * Parses JSON in UTF-8 or UTF-16 with bounded memory. A parsed value can be 30 times as large as its text.
      *
      * @param maxValues the maximum number of values in the result, including nested ones
      * @param compactor converts each element of the top-level object's lists to a compact form, which counts as one
      *     value
      */
-    public static @Nullable Object read(byte[] utf8, int maxValues, @Nullable UnaryOperator<Object> compactor)
+    public static @Nullable Object read(byte[] bytes, int maxValues, @Nullable UnaryOperator<Object> compactor)
             throws NotJsonException {
+        byte[] utf8 = TextFile.toUtf8(bytes);
         String text = new String(utf8, StandardCharsets.UTF_8);
         LenientJson json = new LenientJson(text, maxValues, compactor);
         // Invalid bytes were decoded as replacement characters, but valid input may contain those too.

@@ -16,8 +16,8 @@ import org.springframework.core.io.ResourceLoader;
 
 /**
  * A PEM file with a private key, which may be encrypted with any scheme that OpenSSL supports. As a Spring protocol
- * resolver, it gives SSL bundles the decrypted key while they watch the original file for changes. The location is a
- * path or a URI. Thread-safe.
+ * resolver, it gives SSL bundles the decrypted key while they watch the original file for changes. For a file with only
+ * certificates, it gives them the text as {@link PemFile} decodes it. The location is a path or a URI. Thread-safe.
  */
 public record PemKey(String location, @Nullable String password) implements ProtocolResolver {
     private static final Pattern ENCRYPTED = Pattern.compile(
@@ -25,7 +25,7 @@ public record PemKey(String location, @Nullable String password) implements Prot
 
     /** Reads the file and decrypts the key. Throws {@link IllegalStateException} for a missing or wrong password. */
     public String read() throws IOException {
-        String text = file().getContentAsString(StandardCharsets.UTF_8);
+        String text = PemFile.decode(file().getContentAsByteArray());
         Matcher matcher = ENCRYPTED.matcher(text);
         if (!matcher.find()) {
             return text;

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Parses {@code rabbitmq.conf}, which has one {@code key = value} pair per line. */
 final class ConfFormat {
-    private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.\\\\-]+)\\s*=\\s*(.*)");
+    private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.\\\\-]+)[\\s\\h]*=\\s*(.*)");
     private static final Pattern INCLUDE = Pattern.compile("include\\s+([^=\\s]\\S*)(\\s+#.*)?");
     private static final Pattern QUOTED = Pattern.compile("'([^']*)'\\s*(#.*)?");
 
@@ -30,7 +30,7 @@ final class ConfFormat {
         int lineNumber = 0;
         for (String line : text.split("\n", -1)) {
             lineNumber++;
-            String stripped = line.strip();
+            String stripped = line.replaceFirst("^\\h+", "").strip();
             if (stripped.isEmpty() || stripped.startsWith("#")) {
                 continue;
             }

@@ -175,7 +175,7 @@ final class ErlangTermReader {
     /** Returns whether the character ends a token. A full stop that is followed by a digit does not. */
     private boolean isTokenEnd(char c) {
         boolean isInNumber = c == '.' && pos + 1 < text.length() && Character.isDigit(text.charAt(pos + 1));
-        return Character.isWhitespace(c) || DELIMITERS.indexOf(c) >= 0 || (c == '.' && !isInNumber);
+        return isWhitespace(c) || DELIMITERS.indexOf(c) >= 0 || (c == '.' && !isInNumber);
     }
 
     private void expect(char expected) throws TermSyntaxException {
@@ -208,12 +208,17 @@ final class ErlangTermReader {
         while (pos < text.length()) {
             char c = text.charAt(pos);
             isComment = (isComment || c == '%') && c != '\n';
-            if (!isComment && !Character.isWhitespace(c)) {
+            if (!isComment && !isWhitespace(c)) {
                 return;
             }
             line += c == '\n' ? 1 : 0;
             pos++;
         }
+    }
+
+    /** As in Erlang, this includes the no-break space, with which web pages indent examples. */
+    private static boolean isWhitespace(char c) {
+        return Character.isWhitespace(c) || c == '\u00a0';
     }
 
     private TermSyntaxException syntaxError(String reason) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,13 +104,18 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                                         PeerDiscoverySettings.JOIN_VARIABLE,
                                         PeerDiscoverySettings.DNS_VARIABLE)
                                 .contains(name));
-        if (hasNoRabbitMqSettings) {
-            return new RabbitMqSettings(Map.copyOf(env), List.of());
-        }
-        return translate(EnvFile.addTo(env, host, report), host, report);
+        Map<String, String> given = hasNoRabbitMqSettings ? env : EnvFile.addTo(env, host, report);
+        new TreeMap<>(given).forEach((name, value) -> {
+            if (name.matches("(LEVERET|RABBITMQ)_.*") && !name.matches("LEVERET_SECRET|.*_COOKIE")) {
+                report.warnOfStrayCharacters(name, value);
+            }
+        });
+        Map<String, String> vars = hasNoRabbitMqSettings ? given : translate(given, host, report);
+        SecretFile.warning(vars).ifPresent(report.warnings()::add);
+        return new RabbitMqSettings(Map.copyOf(vars), report.lines());
     }
 
-    private static RabbitMqSettings translate(Map<String, String> env, String host, SettingsReport report) {
+    private static Map<String, String> translate(Map<String, String> env, String host, SettingsReport report) {
         SettingMap settings = new SettingMap();
         Map<String, String> vars = new HashMap<>();
         SettingFiles files = new SettingFiles(env, settings, report);
@@ -144,7 +150,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         report.checkClusterTls(vars);
         warnUnusedBackends(settings, vars, report);
         StateDirectory.applyDefaults(vars, report);
-        return new RabbitMqSettings(Map.copyOf(vars), report.lines());
+        return vars;
     }
 
     /** Downgrades configuration errors to warnings for auth backends that {@code auth_backends} does not list. */

@@ -2,8 +2,8 @@ package io.leveret.model.settings;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
+import io.leveret.model.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +69,12 @@ final class RabbitMqVariableReader {
 
     private @Nullable String readFile(String name, String file) {
         try {
-            return Files.readString(Path.of(file)).stripTrailing();
+            if (name.contains("COOKIE")) {
+                return SecretFile.read(Path.of(file));
+            }
+            String content = TextFile.read(Path.of(file)).stripTrailing();
+            report.warnOfStrayCharacters(name, content);
+            return content;
         } catch (IOException e) {
             report.errors().add(name + ": " + Causes.cannotRead(file, e));
             return null;

@@ -45,6 +45,10 @@ final class SettingsReport {
         warnings.add(setting.location() + " " + setting.key() + ": " + reason);
     }
 
+    void warnOfStrayCharacters(String source, String value) {
+        StrayCharacters.describe(value).ifPresent(reason -> warnings.add(source + ": " + reason));
+    }
+
     /** Records that a setting requests TLS between the nodes. */
     void recordClusterTlsRequest(Setting setting) {
         clusterTlsSetting = setting;

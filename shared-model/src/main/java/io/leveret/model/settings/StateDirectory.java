@@ -2,6 +2,7 @@ package io.leveret.model.settings;
 
 import io.leveret.model.Causes;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,14 +37,15 @@ final class StateDirectory {
             return;
         }
         try {
-            String text = Files.readString(cookie);
+            String text = SecretFile.read(cookie);
             if (text.isBlank()) {
                 report.errors().add(cookie + ": the file is empty. Write the cookie of the cluster into it");
             } else {
                 vars.put("LEVERET_SECRET", Cookie.secret(text));
             }
         } catch (IOException e) {
-            report.errors().add(Causes.cannotRead(cookie, e) + ". Make it readable for the user that runs the node");
+            String advice = e instanceof AccessDeniedException ? ". Make it readable for the user that runs the node" : "";
+            report.errors().add(Causes.cannotRead(cookie, e) + advice);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.testing.SavedAs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Downloads the script as users do, and runs it with Python against the admin. */
 class RabbitmqadminTest extends AdminTest {
@@ -62,6 +65,22 @@ class RabbitmqadminTest extends AdminTest {
                         .contains("href=\"/cli/rabbitmqadmin\"");
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theConfigurationFileMayComeFromAnyEditor(SavedAs form) throws Exception {
+        Files.write(directory.resolve(".rabbitmqadmin.conf"), form.encode("[default]\nvhost = shop\n"));
+        NODE.on("PUT /queues/shop/q", request -> FakeNode.empty(201));
+
+        assertThat(run("declare", "queue", "name=q")).isEqualTo(new Run(0, "queue declared\n", ""));
+    }
+
+    @Test
+    void aQuotedNumberInTheConfigurationFileIsNamed() throws Exception {
+        Files.writeString(directory.resolve(".rabbitmqadmin.conf"), "[default]\nrequest_timeout = \"5\"\n");
+
+        assertThat(run("list", "users").err()).contains("request_timeout must be a number, without quotes");
     }
 
     @Test

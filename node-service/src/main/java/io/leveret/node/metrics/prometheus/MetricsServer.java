@@ -1,6 +1,7 @@
 package io.leveret.node.metrics.prometheus;
 
 import io.leveret.model.server.AnyHostName;
+import io.leveret.model.server.PemFile;
 import io.leveret.node.runtime.ListenException;
 import io.leveret.node.tls.TlsFiles;
 import java.io.IOException;
@@ -85,16 +86,16 @@ public final class MetricsServer implements AutoCloseable {
 
     private static Ssl sslConfig(TlsFiles files, List<String> versions) {
         Ssl ssl = new Ssl();
-        ssl.setCertificate(files.certificate().toUri().toString());
+        ssl.setEnabledProtocols(versions.toArray(String[]::new));
+        ssl.setCertificate(PemFile.read(files.certificate()));
         try {
             ssl.setCertificatePrivateKey(Objects.requireNonNull(files.pemKey()).read());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        ssl.setEnabledProtocols(versions.toArray(String[]::new));
         Path caFile = files.authorities();
         if (caFile != null) {
-            ssl.setTrustCertificate(caFile.toUri().toString());
+            ssl.setTrustCertificate(PemFile.read(caFile));
             ssl.setClientAuth(Ssl.ClientAuth.NEED);
         }
         return ssl;
