@@ -56,7 +56,7 @@ spring:
           max-age: 1h
   datasource:
     # Spring closes the database after its scheduled tasks have ended. H2 would do it under them.
-    url: ${LEVERET_ADMIN_DATABASE:jdbc:h2:file:${LEVERET_DATA:./.leveret}/admin/history;DB_CLOSE_ON_EXIT=FALSE}
+    url: ${LEVERET_ADMIN_DATABASE:jdbc:h2:file:${leveret.data-directory:./.leveret}/admin/history;DB_CLOSE_ON_EXIT=FALSE}
     hikari:
       maximum-pool-size: 4
       # After a full disk, H2 closes the database under its open connections, which only a query notices. Once the pool has

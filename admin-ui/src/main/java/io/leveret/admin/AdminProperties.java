@@ -6,6 +6,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.Values;
 import io.leveret.model.server.PemKey;
 import io.leveret.model.settings.InvalidSettingsException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ final class AdminProperties {
                 props.put(name, value);
             }
         });
+        setDataDirectory(env, props);
         String members = env.getOrDefault("LEVERET_INITIAL_MEMBERS", "");
         if (!members.isBlank() && !env.containsKey(NODES)) {
             useMembers(
@@ -81,6 +83,16 @@ final class AdminProperties {
             configureClientAuth(env, props);
         }
         return props;
+    }
+
+    /** Sets the directory for the URL of the database. H2 refuses a relative path, but expands a leading tilde. */
+    private static void setDataDirectory(Map<String, String> env, Map<String, Object> props) {
+        String dir = env.getOrDefault("LEVERET_DATA", "").strip();
+        if (!dir.isEmpty()) {
+            props.put(
+                    "leveret.data-directory",
+                    dir.startsWith("~") ? dir : Path.of(dir).toAbsolutePath().toString());
+        }
     }
 
     /**

@@ -3,9 +3,19 @@ package io.leveret.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySourcesPropertyResolver;
+import org.springframework.core.io.FileSystemResource;
 
 class AdminPropertiesTest {
     @Test
@@ -13,6 +23,21 @@ class AdminPropertiesTest {
         assertThatThrownBy(() -> AdminProperties.of(Map.of("LEVERET_ADMIN_PORT", "x")))
                 .hasMessageContaining("LEVERET_ADMIN_PORT: invalid port \"x\" (expected 1 to 65535)");
         assertThat(AdminProperties.of(Map.of("LEVERET_ADMIN_PORT", "0"))).containsEntry("LEVERET_ADMIN_PORT", "0");
+    }
+
+    @Test
+    void theDatabaseOpensInARelativeDataDirectory() throws IOException, SQLException {
+        Path relative = Files.createTempDirectory(Path.of("target"), "site-b");
+        MutablePropertySources sources = new MutablePropertySources();
+        new YamlPropertySourceLoader()
+                .load("yaml", new FileSystemResource("src/main/resources/application.yaml"))
+                .forEach(sources::addLast);
+        sources.addLast(new MapPropertySource("env", AdminProperties.of(Map.of("LEVERET_DATA", relative.toString()))));
+        String url = new PropertySourcesPropertyResolver(sources).getRequiredProperty("spring.datasource.url");
+
+        DriverManager.getConnection(url).close();
+
+        assertThat(relative.resolve("admin/history.mv.db")).exists();
     }
 
     @Test
