@@ -71,11 +71,11 @@ final class Catalogue {
         return valueRule == null ? rules.get(key) : valueRule;
     }
 
-    /** Returns whether any known key has the same first segment as the given key. */
-    boolean hasSection(String key) {
-        String section = key.replaceFirst("\\..*", "");
-        return find(key, "") != null
-                || rules.keySet().stream().anyMatch(known -> known.equals(section) || known.startsWith(section + "."));
+    /** Returns whether the key or one of its subkeys has an effect or is refused. */
+    boolean hasSignificantKey(String key) {
+        return rules.values().stream()
+                .anyMatch(rule -> !rule.isInformational()
+                        && (rule.key().equals(key) || rule.key().startsWith(key + ".")));
     }
 
     Map<String, SettingRule> all() {

@@ -77,6 +77,9 @@ final class ClassicFormat {
     private final String file;
     private final SettingMap target;
 
+    /** The application's key whose term is being read. */
+    private String termKey = "";
+
     private ClassicFormat(String file, SettingMap target) {
         this.file = file;
         this.target = target;
@@ -108,6 +111,7 @@ final class ClassicFormat {
             if (term instanceof Tuple pair && isPair(pair)) {
                 String key = prefix + pair.elements().get(0).word();
                 String renamed = RENAMED_KEYS.getOrDefault(key, key);
+                termKey = renamed;
                 clear(renamed);
                 OAuthKeys.clearFor(renamed, target);
                 try {
@@ -211,6 +215,6 @@ final class ClassicFormat {
                 .replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
         boolean isLogCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
         boolean isUnlimited = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
-        target.putTerm(new Setting(location, isLogCategory ? fullKey + ".level" : fullKey, isUnlimited ? "0" : value));
+        target.putTerm(new Setting(location, isLogCategory ? fullKey + ".level" : fullKey, isUnlimited ? "0" : value), termKey);
     }
 }

@@ -162,6 +162,11 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 report.ignoreSection("auth_" + backend, "no effect, because auth_backends does not name " + backend);
             }
         }
+        boolean hasLdapTls = Stream.of("LEVERET_LDAP_USE_SSL", "LEVERET_LDAP_USE_STARTTLS")
+                .anyMatch(name -> vars.getOrDefault(name, "").strip().equals("true"));
+        if (!hasLdapTls && !report.errorsIn("auth_ldap.ssl_options").isEmpty()) {
+            report.ignoreSection("auth_ldap.ssl_options", "no effect, because neither use_ssl nor use_starttls is set");
+        }
         // Single sign-on replaces the password form, so disable it if there is no oauth2 backend to log in with.
         if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")

@@ -16,4 +16,9 @@ record SettingRule(String key, String type, Effect effect, String detail) {
         REFUSED,
         OWN
     }
+
+    /** Returns whether the setting is only logged, so that its value does not matter. */
+    boolean isInformational() {
+        return effect == Effect.NONE || effect == Effect.MISSING || effect == Effect.CHANGED;
+    }
 }

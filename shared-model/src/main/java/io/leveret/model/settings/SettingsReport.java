@@ -34,11 +34,15 @@ final class SettingsReport {
     /** Warns that all keys of a section are ignored, and downgrades their errors to warnings. */
     void ignoreSection(String section, String reason) {
         warnings.add(section + ".*: " + reason);
-        List<String> downgraded = errors.stream()
-                .filter(error -> keyByError.getOrDefault(error, "").startsWith(section + "."))
-                .toList();
+        List<String> downgraded = errorsIn(section);
         errors.removeAll(downgraded);
         warnings.addAll(downgraded);
+    }
+
+    List<String> errorsIn(String section) {
+        return errors.stream()
+                .filter(error -> keyByError.getOrDefault(error, "").startsWith(section + "."))
+                .toList();
     }
 
     void warn(Setting setting, String reason) {

@@ -42,15 +42,17 @@ final class SettingsTranslator {
     void translate(SettingMap settings) {
         OAuthKeys.prepare(settings, vars, report);
         for (Setting setting : settings.all()) {
-            if (settings.isFromTerms(setting) && isUncatalogued(setting)) {
-                ignoreUnknown(setting);
+            String termKey = settings.termKey(setting);
+            if (termKey != null && isUnknown(setting, termKey)) {
+                ignoreUnknown(setting, termKey);
                 continue;
             }
+            warnOfSuspectValue(setting, termKey != null);
             String absoluteKey = setting.key().replace(".relative", ".absolute");
             if (!absoluteKey.equals(setting.key()) && settings.has(absoluteKey)) {
                 report.warn(setting, "no effect, because " + absoluteKey + " takes precedence");
             } else {
-                translate(setting);
+                translate(setting, termKey != null);
             }
         }
         listVars.forEach((variable, values) -> vars.put(variable, String.join(",", values)));
@@ -64,24 +66,37 @@ final class SettingsTranslator {
         }
     }
 
-    /** Returns whether the setting's section is unknown to the catalogue. STOMP settings are checked by full key. */
-    private boolean isUncatalogued(Setting setting) {
-        return setting.key().matches("(web_)?stomp\\..*")
-                ? catalogue.find(setting.key(), setting.value()) == null
-                : !catalogue.hasSection(setting.key());
+    private void warnOfSuspectValue(Setting setting, boolean isTerm) {
+        String source = setting.location() + " " + setting.key();
+        // ConfFormat checks the quotes in rabbitmq.conf, and variables are checked before they become settings.
+        if (!setting.location().startsWith("RABBITMQ_") && (isTerm || StrayCharacters.hasInvalidBytes(setting.value()))) {
+            report.warnOfStrayCharacters(source, setting.value());
+        }
+        if (setting.key().matches(".*pass(word)?") && setting.value().startsWith("encrypted:")) {
+            report.warn(setting, "encrypted values cannot be read, so this text is the password. Use $(VARIABLE)");
+        }
+    }
+
+    /**
+     * Returns whether a setting in an Erlang-format file has an unknown key, rather than a malformed value of a known
+     * one. For STOMP, unknown keys inside a value count as well.
+     */
+    private boolean isUnknown(Setting setting, String termKey) {
+        return catalogue.find(setting.key(), setting.value()) == null
+                && (termKey.matches("(web_)?stomp\\..*") || !catalogue.hasSignificantKey(termKey));
     }
 
     /** Ignores an unknown key in an Erlang-format file, where RabbitMQ accepts any key for tuning its internals. */
-    private void ignoreUnknown(Setting setting) {
-        String similar = catalogue.findSimilar(setting.key());
-        if (similar == null) {
+    private void ignoreUnknown(Setting setting, String termKey) {
+        String similar = catalogue.findSimilar(catalogue.hasSignificantKey(termKey) ? setting.key() : termKey);
+        if (similar == null || similar.equals(termKey)) {
             report.addIgnored(setting, "Leveret has no such setting");
         } else {
             report.warn(setting, "unknown, and without effect; did you mean " + similar + "?");
         }
     }
 
-    private void translate(Setting setting) {
+    private void translate(Setting setting, boolean isTerm) {
         SettingRule rule = catalogue.find(setting.key(), setting.value());
         if (rule == null) {
             String similar = catalogue.findSimilar(setting.key());
@@ -90,7 +105,8 @@ final class SettingsTranslator {
         }
         String value;
         try {
-            value = ValueType.convert(rule.type(), setting.value());
+            // The types are those of rabbitmq.conf. RabbitMQ does not validate terms, and they have further forms.
+            value = isTerm && rule.isInformational() ? setting.value() : ValueType.convert(rule.type(), setting.value());
         } catch (IllegalArgumentException e) {
             report.addError(setting, String.valueOf(e.getMessage()));
             return;
@@ -122,7 +138,7 @@ final class SettingsTranslator {
             addAuthBackend(setting, variable);
         } else if (variable.equals(VhostDefaults.VARIABLE)) {
             addVhostDefault(setting);
-        } else if (key.startsWith("default_user_tags.")) {
+        } else if (key.startsWith("default_user_tags")) {
             hasTags = true;
             updateMembership(tags, key.substring(key.indexOf('.') + 1), value);
         } else {
@@ -137,7 +153,7 @@ final class SettingsTranslator {
                     vars.put(variable, String.valueOf(value.equals("verify_peer")));
 
                 case "max_message_size" -> setMessageSize(setting, value, variable);
-                case "connection_max", "ranch_connection_max" ->
+                case "connection_max", "max_connections", "ranch_connection_max" ->
                     vars.merge(variable, value, SettingsTranslator::lowerLimit);
                 case "default_queue_type" ->
                     vars.put(

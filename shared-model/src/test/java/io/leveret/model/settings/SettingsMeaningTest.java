@@ -168,6 +168,7 @@ class SettingsMeaningTest {
                 "ranch_connection_max = 9;connection_max = 10 | LEVERET_CONNECTION_MAX | 9",
                 "connection_max = 10;ranch_connection_max = infinity | LEVERET_CONNECTION_MAX | 10",
                 "cluster_formation.target_cluster_size_hint = 5 | LEVERET_TARGET_CLUSTER_SIZE | 5",
+                "[{rabbit, [{default_user_tags, []}]}]. | LEVERET_DEFAULT_USER_TAGS | none",
                 "prometheus.tcp.listener = none | LEVERET_METRICS_PORT | none",
                 "[{rabbit, [{default_consumer_prefetch, {false, 250}}]}]. | LEVERET_DEFAULT_CONSUMER_PREFETCH | 250",
                 "[{rabbit, [{default_consumer_prefetch, {true, 9}}]}]. | LEVERET_DEFAULT_CHANNEL_PREFETCH | 9",
@@ -193,6 +194,36 @@ class SettingsMeaningTest {
                         "did you mean heartbeat?",
                         "advanced.config:1 credit_flow_default_credit",
                         "advanced.config:2 lager.error_logger_hwm");
+    }
+
+    /** RabbitMQ 3.13.7 starts with each of these. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            rabbitmq_auth_backend_http   | {exchange_path, "http://auth/x"}   | auth_http.exchange_path
+            rabbitmq_auth_backend_ldap   | {tag_querys, [{a, {constant, true}}]} | did you mean auth_ldap.tag_queries?
+            rabbitmq_auth_backend_ldap   | {ssl_options, [{crl_check, peer}]} | neither use_ssl nor use_starttls
+            rabbitmq_auth_backend_cache  | {cache_module_args, [10000]}       | there is one kind of cache
+            rabbitmq_auth_backend_oauth2 | {use_global_locks, true}           | auth_oauth2.use_global_locks
+            rabbitmq_auth_backend_oauth2 | {key_config, [{strict, false}]}    | strict
+            rabbitmq_management          | {enable_uaa, true}                 | management.enable_uaa
+            rabbit                       | {trace_vhosts, []}                 | trace_vhosts
+            rabbit                       | {log_levels, []}                   | log
+            rabbit | {cluster_partition_handling, {pause_if_all_down, [a@b], ignore}} | a minority always pauses
+            """)
+    void aTermWithoutEffectIsOnlyLogged(String application, String term, String remark) throws IOException {
+        write(CONF, "auth_backends.1 = http\nauth_backends.2 = ldap\nauth_backends.3 = cache\nauth_backends.4 = oauth2");
+        write("advanced.config", "[{" + application + ", [" + term + "]}].");
+        read();
+
+        assertThat(RabbitMqSettings.read(environment, "mq1").remarks().toString())
+                .contains("advanced.config:1", remark);
+    }
+
+    @Test
+    void ldapOverTlsStillRefusesWhatItCannotCheck() throws IOException {
+        write(CONF, "auth_backends.1 = ldap\nauth_ldap.use_starttls = true\nauth_ldap.ssl_options.crl_check = peer");
+
+        assertThatThrownBy(this::read).hasMessageContaining("revoked certificates");
     }
 
     @Test
