@@ -1,9 +1,11 @@
 package io.leveret.model.settings;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parses {@code rabbitmq.conf}, which has one {@code key = value} pair per line. */
 final class ConfFormat {
@@ -13,6 +15,9 @@ final class ConfFormat {
 
     /** Matches values wrapped in double quotes, or in the smart quotes or no-break spaces left by copy and paste. */
     private static final Pattern PASTE_ARTEFACTS = Pattern.compile("[\"“„‘].*[\"”“’]|\\h.*|.*\\h");
+
+    /** Encloses an LDAP query that may have several lines, as in RabbitMQ 4. */
+    private static final String BLOCK_DELIMITER = "'''";
 
     private ConfFormat() {}
 
@@ -27,10 +32,12 @@ final class ConfFormat {
             Consumer<Setting> onInclude,
             List<String> errors,
             List<String> warnings) {
+        List<String> lines = Stream.of(text.split("\n", -1))
+                .map(line -> line.replaceFirst("^\\h+", "").strip())
+                .toList();
         int lineNumber = 0;
-        for (String line : text.split("\n", -1)) {
-            lineNumber++;
-            String stripped = line.replaceFirst("^\\h+", "").strip();
+        while (lineNumber < lines.size()) {
+            String stripped = lines.get(lineNumber++);
             if (stripped.isEmpty() || stripped.startsWith("#")) {
                 continue;
             }
@@ -47,6 +54,14 @@ final class ConfFormat {
                 continue;
             }
             String key = lineMatcher.group(1).replace("\\.", ".");
+            if (key.startsWith("auth_ldap.queries.") && lineMatcher.group(2).startsWith(BLOCK_DELIMITER)) {
+                List<String> block = new ArrayList<>(List.of(lineMatcher.group(2).substring(BLOCK_DELIMITER.length())));
+                while (!block.get(block.size() - 1).contains(BLOCK_DELIMITER) && lineNumber < lines.size()) {
+                    block.add(lines.get(lineNumber++));
+                }
+                addBlock(new Setting(location, key, String.join("\n", block)), target, errors);
+                continue;
+            }
             String value = parseValue(location + " " + key, lineMatcher.group(2), warnings);
             if (value.isEmpty()
                     && !(key.endsWith(".scope_prefix") && lineMatcher.group(2).startsWith("''"))) {
@@ -60,6 +75,16 @@ final class ConfFormat {
                 }
                 target.add(new Setting(location, key, value));
             }
+        }
+    }
+
+    /** Adds a setting whose value ends at the closing delimiter. */
+    private static void addBlock(Setting block, List<Setting> target, List<String> errors) {
+        int end = block.value().indexOf(BLOCK_DELIMITER);
+        if (end < 0) {
+            errors.add(block.location() + " " + block.key() + ": the closing " + BLOCK_DELIMITER + " is missing");
+        } else {
+            target.add(new Setting(block.location(), block.key(), block.value().substring(0, end).strip()));
         }
     }
 

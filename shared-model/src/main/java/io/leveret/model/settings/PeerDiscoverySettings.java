@@ -128,8 +128,8 @@ final class PeerDiscoverySettings {
     }
 
     /**
-     * Derives the members from the pod name. The pods of a StatefulSet differ only in their ordinal, which starts at 0.
-     * If the cluster size is unknown, pod 0 forms the cluster and every other pod joins the lower-numbered ones.
+     * Derives the members from the pod name. The pods of a StatefulSet differ only in their ordinal.
+     * If the cluster size is unknown, the first pod forms the cluster and every other pod joins the lower-numbered ones.
      */
     private List<String> podMembers(Setting backend, String localNode, Map<String, String> vars) {
         Matcher pod = POD_NAME.matcher(localNode);
@@ -142,8 +142,11 @@ final class PeerDiscoverySettings {
                             + " rabbit@mq-0.mq-headless.shop.svc.cluster.local. This node is " + localNode);
             return List.of();
         }
-        List<String> pods = IntStream.range(0, Integer.parseInt(size.isEmpty() ? pod.group(2) : size))
-                .mapToObj(ordinal -> pod.group(1) + ordinal + pod.group(3))
+        int ordinal = Integer.parseInt(pod.group(2));
+        String start = value(PREFIX + "k8s.ordinal_start");
+        int first = start.isEmpty() ? 0 : (int) Math.min(Long.parseLong(start), ordinal);
+        List<String> pods = IntStream.range(first, size.isEmpty() ? ordinal : first + Integer.parseInt(size))
+                .mapToObj(number -> pod.group(1) + number + pod.group(3))
                 .toList();
         if (!size.isEmpty()) {
             // Include the local node, because a pod added by scaling up has an ordinal beyond the configured size.

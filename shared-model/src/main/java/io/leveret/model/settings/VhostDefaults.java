@@ -33,10 +33,11 @@ public final class VhostDefaults {
     private static final String USERS = "default_users";
     private static final String VHOST_PATTERN = "vhost_pattern";
     private static final String QUEUE_PATTERN = "queue_pattern";
+    private static final String APPLY_TO = "apply_to";
     private static final String MATCH_ALL = ".*";
     private static final Map<String, String> ATTRIBUTES_BY_KIND = Map.of(
             POLICIES,
-            "vhost_pattern|queue_pattern|expires|message_ttl|max_length|max_length_bytes|max_in_memory_bytes"
+            "vhost_pattern|queue_pattern|apply_to|expires|message_ttl|max_length|max_length_bytes|max_in_memory_bytes"
                     + "|max_in_memory_length|delivery_limit|classic_queues.ha_mode|classic_queues.ha_params"
                     + "|classic_queues.ha_sync_mode|classic_queues.queue_version",
             LIMITS,
@@ -119,6 +120,10 @@ public final class VhostDefaults {
                 });
                 yield value;
             }
+            case APPLY_TO ->
+                ApplyTo.of(value)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "'" + value + "' is not all, queues, classic_queues, quorum_queues or streams"));
             case "ha_params" -> value.matches("[0-9]+") ? parseNumber(value) : splitList(value);
             case "expires", "message_ttl" -> value.matches("[0-9]+") ? parseNumber(value) : parseDuration(value);
             // These two settings treat MB as 2^20 bytes, unlike the memory and disk limits.
@@ -208,7 +213,7 @@ public final class VhostDefaults {
     private static Map<String, Object> definition(Map<String, Object> attrs) {
         Map<String, Object> definition = new TreeMap<>();
         attrs.forEach((attribute, value) -> {
-            if (!attribute.equals(VHOST_PATTERN) && !attribute.equals(QUEUE_PATTERN)) {
+            if (!List.of(VHOST_PATTERN, QUEUE_PATTERN, APPLY_TO).contains(attribute)) {
                 definition.put(attribute.replace('_', '-'), value);
             }
         });
@@ -216,7 +221,8 @@ public final class VhostDefaults {
     }
 
     private static PolicyDefinition policy(VhostName vhost, String name, Map<String, Object> attrs) {
-        return new PolicyDefinition(vhost, name, pattern(attrs, QUEUE_PATTERN), ApplyTo.ALL, 0, definition(attrs));
+        ApplyTo applyTo = (ApplyTo) attrs.getOrDefault(APPLY_TO, ApplyTo.ALL);
+        return new PolicyDefinition(vhost, name, pattern(attrs, QUEUE_PATTERN), applyTo, 0, definition(attrs));
     }
 
     private static User user(VhostName vhost, String name, Map<String, Object> attrs) {

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each key of RabbitMQ 3.13.7 has an effect, is named in the log as having none, or stops the start on purpose. */
+/** Each key of RabbitMQ 3.13.7 and 4 has an effect, is named in the log as having none, or stops the start on purpose. */
 class SchemaKeysTest {
     /** Other keys have their effect only together with these. */
     private static final String BASE = """
@@ -25,7 +26,9 @@ class SchemaKeysTest {
     /** Their sample needs a second key, or asks for what holds anyway. */
     private static final Set<String> NOT_ALONE = Set.of(
             "cluster_formation.dns.hostname",
+            "cluster_formation.k8s.ordinal_start",
             "cluster_formation.peer_discovery_backend",
+            "default_policies.operator.one.apply_to",
             "default_policies.operator.one.classic_queues.ha_params",
             "default_policies.operator.one.classic_queues.ha_sync_mode",
             "default_policies.operator.one.queue_pattern",
@@ -38,11 +41,12 @@ class SchemaKeysTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void noKeyIsUnknownOrSilentlyIgnored() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"3.13.7, 800", "4, 100"})
+    void noKeyIsUnknownOrSilentlyIgnored(String release, int minKeys) throws IOException {
         Catalogue catalogue = Catalogue.ofKeys();
         Map<String, String> plain = read("").environment();
-        List<String> lines = Files.readAllLines(Path.of("src/test/resources/rabbitmq-3.13.7-keys.txt"));
+        List<String> lines = Files.readAllLines(Path.of("src/test/resources/rabbitmq-" + release + "-keys.txt"));
         List<String> wrong = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] setting = line.split(" = ");
@@ -67,7 +71,7 @@ class SchemaKeysTest {
             }
         }
 
-        assertThat(lines).hasSizeGreaterThan(800);
+        assertThat(lines).hasSizeGreaterThan(minKeys);
         assertThat(wrong).isEmpty();
     }
 
