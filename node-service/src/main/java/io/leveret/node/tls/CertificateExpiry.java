@@ -24,8 +24,9 @@ public final class CertificateExpiry {
 
     /** Returns the expiry time of each certificate in this node's chain, leaf first. Throws if it is unreadable. */
     public static List<Instant> ofChain(TlsFiles files) {
-        return expiryTimes(() ->
-                files.key() == null ? readPkcs12(files.certificate(), files.password()) : PemFile.readCertificates(files.certificate()));
+        return expiryTimes(() -> files.key() == null
+                ? readPkcs12(files.certificate(), files.password())
+                : PemFile.readCertificates(files.certificate()));
     }
 
     /** Returns the expiry time of each CA certificate, if any are configured. Throws if their file is unreadable. */

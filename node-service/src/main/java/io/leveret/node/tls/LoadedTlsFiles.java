@@ -77,8 +77,8 @@ record LoadedTlsFiles(
 
     private static X509ExtendedTrustManager loadTrustManager(Path caFile) {
         PemSslStoreDetails authorities = PemSslStoreDetails.forCertificate(PemFile.read(caFile));
-        return (X509ExtendedTrustManager)
-                readOrFail(caFile, () -> managers(new PemSslStoreBundle(null, authorities)).getTrustManagers()[0]);
+        return (X509ExtendedTrustManager) readOrFail(
+                caFile, () -> managers(new PemSslStoreBundle(null, authorities)).getTrustManagers()[0]);
     }
 
     /** Adds the file name to any exception, because Spring's exceptions omit it. */

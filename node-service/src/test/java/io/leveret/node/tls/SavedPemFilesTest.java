@@ -36,7 +36,8 @@ class SavedPemFilesTest {
         X509Bundle own = selfSigned("own");
         Path certificate = save("own.pem", form, own.getCertificatePEM());
         Path key = save("own.key", form, own.getPrivateKeyPEM());
-        Path authorities = save("ca.pem", form, own.getCertificatePEM() + selfSigned("other").getCertificatePEM());
+        Path authorities = save(
+                "ca.pem", form, own.getCertificatePEM() + selfSigned("other").getCertificatePEM());
         TlsFiles files = new TlsFiles(certificate, key, null, authorities);
 
         LoadedTlsFiles loaded = LoadedTlsFiles.load(files);

@@ -215,6 +215,8 @@ final class ClassicFormat {
                 .replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
         boolean isLogCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
         boolean isUnlimited = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
-        target.putTerm(new Setting(location, isLogCategory ? fullKey + ".level" : fullKey, isUnlimited ? "0" : value), termKey);
+        target.putTerm(
+                new Setting(location, isLogCategory ? fullKey + ".level" : fullKey, isUnlimited ? "0" : value),
+                termKey);
     }
 }

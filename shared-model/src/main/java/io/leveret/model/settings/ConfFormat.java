@@ -55,7 +55,8 @@ final class ConfFormat {
             }
             String key = lineMatcher.group(1).replace("\\.", ".");
             if (key.startsWith("auth_ldap.queries.") && lineMatcher.group(2).startsWith(BLOCK_DELIMITER)) {
-                List<String> block = new ArrayList<>(List.of(lineMatcher.group(2).substring(BLOCK_DELIMITER.length())));
+                List<String> block =
+                        new ArrayList<>(List.of(lineMatcher.group(2).substring(BLOCK_DELIMITER.length())));
                 while (!block.get(block.size() - 1).contains(BLOCK_DELIMITER) && lineNumber < lines.size()) {
                     block.add(lines.get(lineNumber++));
                 }
@@ -84,7 +85,10 @@ final class ConfFormat {
         if (end < 0) {
             errors.add(block.location() + " " + block.key() + ": the closing " + BLOCK_DELIMITER + " is missing");
         } else {
-            target.add(new Setting(block.location(), block.key(), block.value().substring(0, end).strip()));
+            target.add(new Setting(
+                    block.location(),
+                    block.key(),
+                    block.value().substring(0, end).strip()));
         }
     }
 

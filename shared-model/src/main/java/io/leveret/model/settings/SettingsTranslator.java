@@ -69,7 +69,8 @@ final class SettingsTranslator {
     private void warnOfSuspectValue(Setting setting, boolean isTerm) {
         String source = setting.location() + " " + setting.key();
         // ConfFormat checks the quotes in rabbitmq.conf, and variables are checked before they become settings.
-        if (!setting.location().startsWith("RABBITMQ_") && (isTerm || StrayCharacters.hasInvalidBytes(setting.value()))) {
+        if (!setting.location().startsWith("RABBITMQ_")
+                && (isTerm || StrayCharacters.hasInvalidBytes(setting.value()))) {
             report.warnOfStrayCharacters(source, setting.value());
         }
         if (setting.key().matches(".*pass(word)?") && setting.value().startsWith("encrypted:")) {
@@ -106,7 +107,9 @@ final class SettingsTranslator {
         String value;
         try {
             // The types are those of rabbitmq.conf. RabbitMQ does not validate terms, and they have further forms.
-            value = isTerm && rule.isInformational() ? setting.value() : ValueType.convert(rule.type(), setting.value());
+            value = isTerm && rule.isInformational()
+                    ? setting.value()
+                    : ValueType.convert(rule.type(), setting.value());
         } catch (IllegalArgumentException e) {
             report.addError(setting, String.valueOf(e.getMessage()));
             return;

@@ -44,7 +44,8 @@ final class StateDirectory {
                 vars.put("LEVERET_SECRET", Cookie.secret(text));
             }
         } catch (IOException e) {
-            String advice = e instanceof AccessDeniedException ? ". Make it readable for the user that runs the node" : "";
+            String advice =
+                    e instanceof AccessDeniedException ? ". Make it readable for the user that runs the node" : "";
             report.errors().add(Causes.cannotRead(cookie, e) + advice);
         }
     }

@@ -55,7 +55,8 @@ class RabbitMq4KeysTest {
 
         assertThat(settings.environment()).containsEntry("LEVERET_LDAP_VHOST_ACCESS_QUERY", "{constant,\ntrue}");
         assertThat(settings.remarks().toString()).contains("rabbitmq.conf:5 frame_max");
-        assertThat(read("auth_ldap.queries.tags = '''[]'''").environment()).containsEntry("LEVERET_LDAP_TAG_QUERIES", "[]");
+        assertThat(read("auth_ldap.queries.tags = '''[]'''").environment())
+                .containsEntry("LEVERET_LDAP_TAG_QUERIES", "[]");
         assertThatThrownBy(() -> read("auth_ldap.queries.tags = '''[]")).hasMessageContaining("closing ''' is missing");
     }
 
@@ -64,10 +65,12 @@ class RabbitMq4KeysTest {
         String lines = "default_policies.operator.a.apply_to = quorum_queues;default_policies.operator.a.expires = 9";
         VhostDefaults defaults = VhostDefaults.parse(read(lines).environment().get(VhostDefaults.VARIABLE));
 
-        assertThat(defaults.operatorPolicies(new VhostName("/"))).singleElement().satisfies(policy -> {
-            assertThat(policy.applyTo()).isEqualTo(ApplyTo.QUORUM_QUEUES);
-            assertThat(policy.definition()).isEqualTo(Map.of("expires", 9L));
-        });
+        assertThat(defaults.operatorPolicies(new VhostName("/")))
+                .singleElement()
+                .satisfies(policy -> {
+                    assertThat(policy.applyTo()).isEqualTo(ApplyTo.QUORUM_QUEUES);
+                    assertThat(policy.definition()).isEqualTo(Map.of("expires", 9L));
+                });
     }
 
     @Test
@@ -75,7 +78,8 @@ class RabbitMq4KeysTest {
         String lines = "cluster_formation.peer_discovery_backend = k8s;cluster_formation.k8s.ordinal_start = 1;";
 
         assertThat(read(lines).environment()).containsEntry("LEVERET_JOIN", "mq-1");
-        assertThat(read(lines + "cluster_formation.target_cluster_size_hint = 3").environment())
+        assertThat(read(lines + "cluster_formation.target_cluster_size_hint = 3")
+                        .environment())
                 .containsEntry("LEVERET_INITIAL_MEMBERS", "rabbit@mq-1=mq-1,rabbit@mq-2=mq-2,rabbit@mq-3=mq-3");
     }
 }

@@ -103,7 +103,8 @@ class SavedFilesTest {
                     assertThat(messages(name, form.encode(SECRET))).containsOnlyOnce("a byte order mark is part of");
                 }
             }
-            case UTF_16_WITHOUT_MARK -> assertThat(messages("secret", form.encode("twelve-hares"))).contains("UTF-16");
+            case UTF_16_WITHOUT_MARK ->
+                assertThat(messages("secret", form.encode("twelve-hares"))).contains("UTF-16");
             default -> {
                 assertThat(SecretFile.read(file)).isEqualTo(SECRET.strip());
                 for (String name : new String[] {".erlang.cookie", "cookie"}) {

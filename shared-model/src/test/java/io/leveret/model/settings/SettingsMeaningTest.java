@@ -211,7 +211,9 @@ class SettingsMeaningTest {
             rabbit | {cluster_partition_handling, {pause_if_all_down, [a@b], ignore}} | a minority always pauses
             """)
     void aTermWithoutEffectIsOnlyLogged(String application, String term, String remark) throws IOException {
-        write(CONF, "auth_backends.1 = http\nauth_backends.2 = ldap\nauth_backends.3 = cache\nauth_backends.4 = oauth2");
+        write(
+                CONF,
+                "auth_backends.1 = http\nauth_backends.2 = ldap\nauth_backends.3 = cache\nauth_backends.4 = oauth2");
         write("advanced.config", "[{" + application + ", [" + term + "]}].");
         read();
 
