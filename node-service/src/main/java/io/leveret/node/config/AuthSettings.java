@@ -54,7 +54,8 @@ final class AuthSettings {
                 cached.isEmpty() ? Duration.ZERO : env.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
                 env.flag("LEVERET_AUTH_CACHE_REFUSALS"),
                 OAuthVariables.expiryGrace(env),
-                loopbackUsers(env));
+                loopbackUsers(env),
+                env.seconds("LEVERET_AUTH_RECHECK_SECONDS", ChainSettings.DEFAULT_RECHECK_SECONDS, 1, 86_400));
     }
 
     private static BackendSettings readBackend(String name, String variable, EnvironmentSettings env) {

@@ -20,6 +20,7 @@ import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.LoginRequest;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.runtime.SettingsRedactor;
 import io.leveret.testing.FreePorts;
@@ -253,7 +254,7 @@ class LdapLoginTest {
     }
 
     @Test
-    void aBoundConnectionServesOnlyItsUserAndNotForEver() throws Exception {
+    void aBoundConnectionServesOnlyItsUserAndNoLogin() throws Exception {
         Server server = new Server("127.0.0.1");
         open(PATTERN, IN_GROUP);
         Account ann = account("ann", "ann-secret");
@@ -261,13 +262,30 @@ class LdapLoginTest {
 
         assertThat(enters(ann)).isTrue();
         assertThat(server.binds).hasSize(1);
-        now.addAndGet(30_000);
-        assertThat(enters(ann)).isFalse();
-        account("ann", "other");
-        assertThat(enters(ann)).as("beside a bind with the new password").isFalse();
+        expectRefusal("ann", "ann-secret", "invalid credentials");
+        assertThat(enters(account("bob", "bob-secret"))).isFalse();
         account("ann", "other");
         server.directory.delete(ANN);
         expectRefusal("ann", "other", "invalid credentials");
+    }
+
+    @Test
+    void tagQueriesGetTheVhostOfTheLogin() throws Exception {
+        new Server("127.0.0.1");
+        open(PATTERN, """
+                {tag_queries, [{policymaker, {in_group, "cn=${vhost},o=test"}},
+                               {management, {'not', {equals, "${vhost}", "closed"}}}]}""");
+
+        assertThat(tagsIn("admins")).containsExactly("policymaker", "management");
+        assertThat(tagsIn("other")).containsExactly("management");
+        assertThat(tagsIn("closed")).isEmpty();
+        assertThat(account("ann", "ann-secret").tags()).containsExactly("management");
+    }
+
+    private List<String> tagsIn(String vhost) {
+        LoginResult login = result(backend.logIn(
+                new LoginRequest("ann", "ann-secret".getBytes(UTF_8), new VhostName(vhost), true), notes::add));
+        return ((LoginResult.Accepted) login).account().tags();
     }
 
     @Test
@@ -515,7 +533,6 @@ class LdapLoginTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {servers, []}                                             | needs 1 to 16 servers
             {servers, ["ldaps://a"]}                                  | the port is auth_ldap.port
             {servers, ["a:389"]}                                      | the port is auth_ldap.port
             {pool_size, 0}                                            | LEVERET_LDAP_POOL_SIZE

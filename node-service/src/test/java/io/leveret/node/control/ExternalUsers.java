@@ -12,6 +12,12 @@ import com.sun.net.httpserver.HttpServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSimpleBindResult;
+import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.Modification;
+import com.unboundid.ldap.sdk.ModificationType;
+import com.unboundid.ldap.sdk.ResultCode;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.server.ControlFixture;
 import java.io.IOException;
@@ -25,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -41,6 +48,7 @@ final class ExternalUsers implements AutoCloseable {
     private final InMemoryDirectoryServer directory;
     private final HttpServer service;
     private volatile Set<String> granted = Set.of();
+    final AtomicInteger refusedBinds = new AtomicInteger();
     volatile boolean isServiceBroken;
     volatile String servicePassword = "http";
 
@@ -48,6 +56,14 @@ final class ExternalUsers implements AutoCloseable {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         InMemoryDirectoryServerConfig config = new InMemoryDirectoryServerConfig(BASE);
         config.setSchema(null);
+        config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+            @Override
+            public void processSimpleBindResult(InMemoryInterceptedSimpleBindResult bind) {
+                if (bind.getResult().getResultCode().equals(ResultCode.INVALID_CREDENTIALS)) {
+                    refusedBinds.incrementAndGet();
+                }
+            }
+        });
         config.setListenerConfigs(InMemoryListenerConfig.createLDAPConfig("ldap", loopback, 0, null));
         directory = new InMemoryDirectoryServer(config);
         directory.add("dn: " + BASE, "objectClass: domain");
@@ -76,7 +92,7 @@ final class ExternalUsers implements AutoCloseable {
                 "LEVERET_LDAP_USER_DN_PATTERN",
                 "cn=${username}," + BASE,
                 "LEVERET_LDAP_TAG_QUERIES",
-                "[{policymaker, {constant, true}}]",
+                "[{policymaker, {constant, true}}, {monitoring, {equals, \"${vhost}\", \"tagged\"}}]",
                 "LEVERET_LDAP_RESOURCE_ACCESS_QUERY",
                 "{in_group, \"cn=${permission}:${name},ou=g," + BASE + "\"}",
                 "LEVERET_LDAP_TOPIC_ACCESS_QUERY",
@@ -98,6 +114,10 @@ final class ExternalUsers implements AutoCloseable {
             directory.add("dn: cn=" + each + ",ou=g," + BASE, "objectClass: groupOfNames", "member: " + USER_DN);
         }
         return backend.equals("oauth2") ? token(USER, Instant.now().plusSeconds(3_600)) : backend;
+    }
+
+    void setDirectoryPassword(String password) throws LDAPException {
+        directory.modify(USER_DN, new Modification(ModificationType.REPLACE, "userPassword", password));
     }
 
     /** With the rights that were granted last. */

@@ -8,42 +8,54 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a backend's access decisions for one connection or request. An "allow" decision that is in use is refreshed in
- * the background, so publishers do not wait and can continue during a backend outage. It expires when idle. A "deny"
- * decision is used only once. Thread-safe.
+ * Caches a backend's access decisions for one connection or request. A grant that is in use is checked again in the
+ * background, so publishers do not wait, and one that has expired is checked before its next use. Both outlast an
+ * outage. A denial is used only once. Thread-safe.
  *
  * <p>Holds at most {@link #MAX_GRANTS} decisions, plus one pending check per channel.
  */
 final class AccessDecisionCache {
-    private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long REFUSAL_TTL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How long a denial waits for its caller, which may be as infrequent as a slow message move. */
+    private static final long DENIAL_TTL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** The time that a suspended command is given to run again. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final int MAX_GRANTS = 256;
 
-    private final Function<AccessCheck, CompletionStage<Boolean>> backend;
+    private final Backend backend;
+    private final RecheckSchedule schedule;
     private final NodeClock clock;
     private final Map<AccessCheck, Decision> decisions = new LinkedHashMap<>(4, 0.75f, true);
 
+    /** See {@link Authorizer#verifyAccess}. */
+    interface Backend {
+        CompletionStage<AccessResult> check(AccessCheck check, boolean isAwaited);
+    }
+
     private static final class Decision {
-        private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
-        private boolean isDecided;
+        /** The response that callers must wait for, or null. */
+        private @Nullable CompletableFuture<Void> awaited;
+
         private boolean isAllowed;
         private boolean isUsed;
         private boolean isInFlight;
         private long decidedAtNanos;
         private long usedAtNanos;
+        private long recheckAtNanos;
+        private long expiresAtNanos;
         private @Nullable BackendUnavailableException outage;
 
-        boolean isIdle(long nowNanos) {
-            return isDecided && nowNanos - usedAtNanos > REFRESH_AFTER_NANOS;
+        boolean isEvictable(long nowNanos) {
+            return awaited == null && (isUsed || nowNanos - decidedAtNanos > RETRY_NANOS);
         }
     }
 
-    AccessDecisionCache(Function<AccessCheck, CompletionStage<Boolean>> backend, NodeClock clock) {
+    AccessDecisionCache(Backend backend, RecheckSchedule schedule, NodeClock clock) {
         this.backend = backend;
+        this.schedule = schedule;
         this.clock = clock;
     }
 
@@ -51,8 +63,8 @@ final class AccessDecisionCache {
     synchronized boolean allows(AccessCheck check) {
         long now = clock.nanoTime();
         Decision decision = getOrRequest(check, now);
-        if (!decision.isDecided) {
-            throw new AuthorizationPendingException(decision.firstResponse);
+        if (decision.awaited != null) {
+            throw new AuthorizationPendingException(decision.awaited);
         }
         decision.isUsed = true;
         decision.usedAtNanos = now;
@@ -72,53 +84,64 @@ final class AccessDecisionCache {
 
     private Decision getOrRequest(AccessCheck check, long now) {
         Decision decision = decisions.get(check);
-        // Keep denials longer, so that infrequent callers, such as a slow message move, still see them.
-        if (decision == null
-                || (decision.isIdle(now) && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_TTL_NANOS))) {
-            evictExpired(now);
+        if (decision == null) {
+            evictEldest(now);
             decision = new Decision();
             decisions.put(check, decision);
-            request(check, decision, now);
-        } else if (decision.isAllowed && !decision.isInFlight && now - decision.decidedAtNanos > REFRESH_AFTER_NANOS) {
-            request(check, decision, now);
+            request(check, decision, true, now);
+        } else if (!decision.isInFlight && now - decision.expiresAtNanos > 0) {
+            request(check, decision, true, now);
+        } else if (!decision.isInFlight && decision.isAllowed && now - decision.recheckAtNanos > 0) {
+            request(check, decision, false, now);
         }
         return decision;
     }
 
-    private void evictExpired(long now) {
-        for (Iterator<Decision> iterator = decisions.values().iterator(); iterator.hasNext(); ) {
-            Decision decision = iterator.next();
-            if (!decision.isIdle(now) && !(decision.isUsed && decisions.size() >= MAX_GRANTS)) {
-                return;
+    private void evictEldest(long now) {
+        Iterator<Decision> iterator = decisions.values().iterator();
+        while (decisions.size() >= MAX_GRANTS && iterator.hasNext()) {
+            if (iterator.next().isEvictable(now)) {
+                iterator.remove();
             }
-            iterator.remove();
         }
     }
 
-    private void request(AccessCheck check, Decision decision, long startNanos) {
+    private void request(AccessCheck check, Decision decision, boolean isAwaited, long startNanos) {
+        CompletableFuture<Void> response = new CompletableFuture<>();
         decision.isInFlight = true;
-        backend.apply(check).whenComplete((isAllowed, error) -> {
-            onResponse(decision, error == null && isAllowed, error, startNanos);
-            decision.firstResponse.complete(null);
+        decision.awaited = isAwaited ? response : null;
+        backend.check(check, isAwaited).whenComplete((result, error) -> {
+            onResponse(decision, result, error, startNanos);
+            response.complete(null);
         });
     }
 
     private synchronized void onResponse(
-            Decision decision, boolean isAllowed, @Nullable Throwable error, long startNanos) {
+            Decision decision, @Nullable AccessResult result, @Nullable Throwable error, long startNanos) {
         long now = clock.nanoTime();
-        if (!decision.isDecided) {
-            decision.usedAtNanos = now;
-            decision.outage = error != null && Causes.unwrap(error) instanceof BackendUnavailableException e ? e : null;
-            if (now - startNanos > REFRESH_AFTER_NANOS / 2) {
-                // After a slow response, renew the other decisions, or a command with several checks retries forever.
-                decisions.values().stream()
-                        .filter(other -> !other.isIdle(startNanos))
-                        .forEach(other -> other.usedAtNanos = now);
-            }
+        boolean wasAwaited = decision.awaited != null;
+        // A password change looks like a deleted account, so only a grant that is in steady use outlasts it.
+        if (error == null && (result != AccessResult.UNVERIFIABLE || wasAwaited)) {
+            decision.isAllowed = result == AccessResult.ALLOWED;
         }
-        decision.isAllowed = error == null ? isAllowed : decision.isAllowed;
-        decision.isDecided = true;
+        decision.outage = error != null && Causes.unwrap(error) instanceof BackendUnavailableException e ? e : null;
+        decision.awaited = null;
         decision.isInFlight = false;
         decision.decidedAtNanos = now;
+        decision.recheckAtNanos = now + schedule.nextDelayNanos();
+        decision.expiresAtNanos = now + (decision.isAllowed ? schedule.maxAgeNanos() : DENIAL_TTL_NANOS);
+        if (wasAwaited) {
+            extendGrantsUsedBefore(startNanos, now);
+        }
+    }
+
+    /** Keeps a command's earlier grants from expiring while it waits for the next, or it might retry forever. */
+    private void extendGrantsUsedBefore(long startNanos, long now) {
+        for (Decision other : decisions.values()) {
+            boolean hasJustExpired = other.expiresAtNanos - startNanos >= 0 && now - other.expiresAtNanos > 0;
+            if (hasJustExpired && other.isUsed && startNanos - other.usedAtNanos < RETRY_NANOS) {
+                other.expiresAtNanos = now + RETRY_NANOS;
+            }
+        }
     }
 }

@@ -31,6 +31,13 @@ public interface AuthBackend extends AutoCloseable {
         return authenticate(user, password, notes);
     }
 
+    /** Calls {@link #authenticate} or {@link #authorize}. A backend that uses the vhost overrides this method. */
+    default CompletionStage<LoginResult> logIn(LoginRequest request, Consumer<String> notes) {
+        return request.isAuthentication()
+                ? authenticate(request.user(), request.password(), notes)
+                : authorize(request.user(), request.password(), notes);
+    }
+
     /** Returns the authorizer for an account that this backend has created, possibly on another node. */
     Authorizer authorizerFor(Account account);
 

@@ -1,5 +1,7 @@
 package io.leveret.node.broker.auth;
 
+import io.leveret.model.ShortString;
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.LoginChain.Attempt;
 import io.leveret.node.broker.auth.LoginChain.Step;
 import io.leveret.node.broker.auth.LoginChain.Verdict;
@@ -29,6 +31,7 @@ public final class Authenticator implements AutoCloseable {
     private final Permissions permissions;
     private final ChainSettings settings;
     private final NodeClock clock;
+    private final RecheckSchedule rechecks;
     private final InternalBackend internalBackend;
     private final Map<String, ResilientAuthBackend> externalBackends = new LinkedHashMap<>();
     private final LoginAttempts attempts = new LoginAttempts();
@@ -43,6 +46,7 @@ public final class Authenticator implements AutoCloseable {
         this.permissions = permissions;
         this.settings = settings;
         this.clock = clock;
+        this.rechecks = new RecheckSchedule(settings.recheckInterval());
         this.internalBackend = new InternalBackend(permissions, hasher);
         settings.backends()
                 .forEach((name, config) -> externalBackends.put(
@@ -76,6 +80,15 @@ public final class Authenticator implements AutoCloseable {
     /** Authenticates a user against all configured backends. {@code password} is null for a certificate login. */
     public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress address) {
         return logIn(new Attempt(user, password, address), link -> true);
+    }
+
+    /** Returns the vhost for an {@link Attempt}. As in RabbitMQ, backends only get a vhost that exists. */
+    public @Nullable VhostName findVhost(@Nullable String name) {
+        if (name == null || name.isEmpty() || !ShortString.fits(name)) {
+            return null;
+        }
+        VhostName vhost = new VhostName(name);
+        return permissions.definitions().image().vhost(vhost) == null ? null : vhost;
     }
 
     /**
@@ -155,7 +168,9 @@ public final class Authenticator implements AutoCloseable {
         Authorizer authorizer = authorizerFor(login);
         Boolean decision = authorizer.checkLocally(check);
         return decision == null
-                ? externalBackend(login.link().authz()).checkAccess(login.account(), authorizer, check, notes)
+                ? externalBackend(login.link().authz())
+                        .checkAccess(login.account(), authorizer, check, true, notes)
+                        .thenApply(AccessResult.ALLOWED::equals)
                 : CompletableFuture.completedFuture(decision);
     }
 
@@ -171,7 +186,9 @@ public final class Authenticator implements AutoCloseable {
         AccessDecisionCache cache = backend == null
                 ? null
                 : new AccessDecisionCache(
-                        check -> backend.checkAccess(login.account(), authorizer, check, ResilientAuthBackend.NO_NOTES),
+                        (check, isAwaited) -> backend.checkAccess(
+                                login.account(), authorizer, check, isAwaited, ResilientAuthBackend.NO_NOTES),
+                        rechecks,
                         clock);
         return PermissionChecker.of(permissions, new Subject(login, authorizer, cache, () -> isExpired(login)));
     }

@@ -19,6 +19,15 @@ public interface Authorizer {
     }
 
     /**
+     * Like {@link #checkRemotely}, but distinguishes a denial from a login that can no longer be verified.
+     *
+     * @param isAwaited false for a background check of an earlier grant, which must not retry a refused password
+     */
+    default CompletionStage<AccessResult> verifyAccess(AccessCheck check, boolean isAwaited, Consumer<String> notes) {
+        return checkRemotely(check, notes).thenApply(AccessResult::of);
+    }
+
+    /**
      * Returns the account's permissions in the vhost that are known without querying a server, with all variables
      * expanded. They never allow more than {@link #checkLocally} does, except for access to the vhost itself.
      */

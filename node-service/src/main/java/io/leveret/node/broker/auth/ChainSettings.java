@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cached the names of the backends whose responses are cached for {@code cacheTime}
  * @param expiryGrace how long a connection stays open after its token has expired; null for no limit
  * @param loopbackUsers the users who may only connect from the local machine
+ * @param recheckInterval how long a connection may use a backend's grant without checking it again
  */
 public record ChainSettings(
         List<ChainLink> chain,
@@ -21,7 +22,29 @@ public record ChainSettings(
         Duration cacheTime,
         boolean cachesRefusals,
         @Nullable Duration expiryGrace,
-        Set<String> loopbackUsers) {
+        Set<String> loopbackUsers,
+        Duration recheckInterval) {
+
+    public static final int DEFAULT_RECHECK_SECONDS = 300;
+
+    public ChainSettings(
+            List<ChainLink> chain,
+            Map<String, BackendSettings> backends,
+            Set<String> cached,
+            Duration cacheTime,
+            boolean cachesRefusals,
+            @Nullable Duration expiryGrace,
+            Set<String> loopbackUsers) {
+        this(
+                chain,
+                backends,
+                cached,
+                cacheTime,
+                cachesRefusals,
+                expiryGrace,
+                loopbackUsers,
+                Duration.ofSeconds(DEFAULT_RECHECK_SECONDS));
+    }
 
     public static ChainSettings internal(Set<String> loopbackUsers) {
         return new ChainSettings(

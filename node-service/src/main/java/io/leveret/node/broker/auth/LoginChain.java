@@ -1,6 +1,7 @@
 package io.leveret.node.broker.auth;
 
 import io.leveret.model.Causes;
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.UserDefinition;
 import java.net.InetAddress;
 import java.text.Normalizer;
@@ -31,8 +32,19 @@ public final class LoginChain {
     private final boolean collectsNotes;
     private final List<Step> steps = new ArrayList<>();
 
-    /** @param password null if the client was authenticated by its certificate */
-    public record Attempt(String user, byte @Nullable [] password, InetAddress address) {
+    /**
+     * @param password null if the client was authenticated by its certificate
+     * @param vhost the existing vhost that the client has named with its credentials, or null
+     */
+    public record Attempt(
+            String user,
+            byte @Nullable [] password,
+            InetAddress address,
+            @Nullable VhostName vhost) {
+        public Attempt(String user, byte @Nullable [] password, InetAddress address) {
+            this(user, password, address, null);
+        }
+
         @Override
         public String toString() {
             return "Attempt[" + user + "]";
@@ -101,7 +113,7 @@ public final class LoginChain {
             }
         }
         return backends.apply(backend)
-                .authenticate(attempt.user(), attempt.password(), notes)
+                .logIn(new LoginRequest(attempt.user(), attempt.password(), attempt.vhost(), true), notes)
                 .thenApply(result -> result instanceof LoginResult.Accepted accepted
                                 && violatesLoopback(
                                         backend, accepted.account().name().value())
@@ -121,10 +133,8 @@ public final class LoginChain {
 
     private CompletionStage<Verdict> authorize(ChainLink link, Account authn) {
         AuthBackend backend = backends.apply(link.authz());
-        return runStep(
-                        link.authz(),
-                        false,
-                        notes -> backend.authorize(authn.name().value(), attempt.password(), notes))
+        LoginRequest request = new LoginRequest(authn.name().value(), attempt.password(), attempt.vhost(), false);
+        return runStep(link.authz(), false, notes -> backend.logIn(request, notes))
                 .thenCompose(result -> completeWith(
                         result instanceof LoginResult.Accepted accepted
                                 ? createLogin(link, authn, accepted.account())

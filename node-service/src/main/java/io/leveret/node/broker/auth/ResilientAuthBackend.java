@@ -1,6 +1,7 @@
 package io.leveret.node.broker.auth;
 
 import io.leveret.model.Causes;
+import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
 import io.leveret.node.runtime.Cancellable;
@@ -37,7 +38,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     private final NodeClock clock;
     private final SerialExecutor timer;
     private final RequestCoalescer<LoginKey, LoginResult> logins;
-    private final RequestCoalescer<CheckKey, Boolean> checks;
+    private final RequestCoalescer<CheckKey, AccessResult> checks;
     private final RequestCoalescer<String, Boolean> probes;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
@@ -48,7 +49,11 @@ public final class ResilientAuthBackend implements AuthBackend {
     private volatile boolean isProbeSlow;
     private volatile boolean isClosed;
 
-    private record LoginKey(boolean isAuthentication, String userDigest, String passwordDigest) {}
+    private record LoginKey(
+            boolean isAuthentication,
+            String userDigest,
+            String passwordDigest,
+            @Nullable VhostName vhost) {}
 
     private record CheckKey(Account account, AccessCheck check) {}
 
@@ -63,7 +68,11 @@ public final class ResilientAuthBackend implements AuthBackend {
                 : Duration.ZERO;
         logins = new RequestCoalescer<>(
                 cacheTime, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals(), clock);
-        checks = new RequestCoalescer<>(cacheTime, isAllowed -> isAllowed || settings.cachesRefusals(), clock);
+        checks = new RequestCoalescer<>(
+                cacheTime,
+                result ->
+                        result == AccessResult.ALLOWED || (result == AccessResult.DENIED && settings.cachesRefusals()),
+                clock);
         probes = new RequestCoalescer<>(Duration.ZERO, isUp -> false, clock);
     }
 
@@ -90,28 +99,27 @@ public final class ResilientAuthBackend implements AuthBackend {
 
     @Override
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
-        return logIn(true, user, password, notes);
+        return logIn(new LoginRequest(user, password, null, true), notes);
     }
 
     @Override
     public CompletionStage<LoginResult> authorize(String user, byte @Nullable [] password, Consumer<String> notes) {
-        return logIn(false, user, password, notes);
+        return logIn(new LoginRequest(user, password, null, false), notes);
     }
 
-    private CompletionStage<LoginResult> logIn(
-            boolean isAuthn, String user, byte @Nullable [] password, Consumer<String> notes) {
+    @Override
+    public CompletionStage<LoginResult> logIn(LoginRequest login, Consumer<String> notes) {
+        byte[] password = login.password();
         if (password != null && password.length > Credentials.SECRET_BYTES_MAX) {
             return CompletableFuture.completedFuture(new LoginResult.Refused(
                     "the password or token is longer than " + Credentials.SECRET_BYTES_MAX + " bytes"));
         }
-        return request(
-                logins,
-                new LoginKey(
-                        isAuthn,
-                        ControlSignature.digest(user.getBytes(StandardCharsets.UTF_8)),
-                        password == null ? "" : ControlSignature.digest(password)),
-                notes,
-                () -> isAuthn ? backend.authenticate(user, password, notes) : backend.authorize(user, password, notes));
+        LoginKey key = new LoginKey(
+                login.isAuthentication(),
+                ControlSignature.digest(login.user().getBytes(StandardCharsets.UTF_8)),
+                password == null ? "" : ControlSignature.digest(password),
+                login.vhost());
+        return request(logins, key, notes, () -> backend.logIn(login, notes));
     }
 
     @Override
@@ -119,13 +127,16 @@ public final class ResilientAuthBackend implements AuthBackend {
         return backend.authorizerFor(account);
     }
 
-    CompletionStage<Boolean> checkAccess(
-            Account account, Authorizer authorizer, AccessCheck check, Consumer<String> notes) {
+    CompletionStage<AccessResult> checkAccess(
+            Account account, Authorizer authorizer, AccessCheck check, boolean isAwaited, Consumer<String> notes) {
         AccessCheck normalized = check.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
                 ? AccessCheck.vhost(check.vhost(), "")
                 : check;
         return request(
-                checks, new CheckKey(account, normalized), notes, () -> authorizer.checkRemotely(normalized, notes));
+                checks,
+                new CheckKey(account, normalized),
+                notes,
+                () -> authorizer.verifyAccess(normalized, isAwaited, notes));
     }
 
     private <K, V> CompletionStage<V> request(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
@@ -34,13 +35,14 @@ class ExternalBackendTest {
     private final ManualExecutor clock = new ManualExecutor();
     private final InMemoryDefinitions definitions = new InMemoryDefinitions();
     private final Directory directory = new Directory();
+    private Duration recheckInterval = Duration.ofSeconds(ChainSettings.DEFAULT_RECHECK_SECONDS);
     private Authenticator authenticator;
 
     /** It accepts every name with the password "ldap". */
     private static final class Directory implements AuthBackend, Authorizer {
         private final Queue<Runnable> unanswered = new ArrayDeque<>();
         private boolean isFrozen;
-        private boolean allows = true;
+        private AccessResult result = AccessResult.ALLOWED;
         private int requests;
         private RuntimeException bug;
         private boolean refusesProbes;
@@ -88,9 +90,10 @@ class ExternalBackendTest {
         }
 
         @Override
-        public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
+        public CompletionStage<AccessResult> verifyAccess(
+                AccessCheck accessCheck, boolean isAwaited, Consumer<String> notes) {
             requests++;
-            return answer(() -> allows);
+            return answer(() -> result);
         }
 
         @Override
@@ -119,7 +122,8 @@ class ExternalBackendTest {
                 Duration.ofSeconds(15),
                 false,
                 Duration.ZERO,
-                Set.of("guest"));
+                Set.of("guest"),
+                recheckInterval);
         authenticator = new Authenticator(new Permissions(definitions), Runnable::run, settings, clock, clock);
     }
 
@@ -197,7 +201,7 @@ class ExternalBackendTest {
         }
         assertThat(directory.requests).isEqualTo(2 + 3);
         clock.advanceMillis(15_000);
-        directory.allows = false;
+        directory.result = AccessResult.DENIED;
         assertThatThrownBy(() -> rights("bob", "ldap").checkReadQueue(QUEUE))
                 .isInstanceOf(AccessRefusedException.class);
     }
@@ -259,33 +263,108 @@ class ExternalBackendTest {
     }
 
     @Test
-    void aBusyClientNeverWaitsAgainAndLosesARevokedRight() {
+    void steadyClientsCauseFewChecksAtDifferentTimesAndNeverWait() {
         start(false, "ldap");
-        PermissionChecker rights = rights("bob", "ldap");
-        rights.checkReadQueue(QUEUE);
+        List<PermissionChecker> clients = IntStream.range(0, 100)
+                .mapToObj(i -> rights("user" + i, "ldap"))
+                .toList();
+        clients.forEach(client -> client.checkReadQueue(QUEUE));
+        directory.requests = 0;
         directory.isFrozen = true;
-        directory.allows = false;
-        for (int second = 0; second < 5; second++) {
+        for (int second = 1; second < 300; second++) {
+            int before = directory.requests;
             clock.advanceMillis(1_000);
-            rights.checkReadQueue(QUEUE);
+            clients.forEach(client -> client.checkReadQueue(QUEUE));
+            directory.answerAll();
+            assertThat(directory.requests - before).isLessThanOrEqualTo(second < 150 ? 0 : 3);
         }
-        directory.answerAll();
-        assertThatThrownBy(() -> rights.checkReadQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        assertThat(directory.requests).isEqualTo(100);
+    }
+
+    private void readEveryMinute(PermissionChecker client, int minutes) {
+        for (int minute = 0; minute < minutes; minute++) {
+            clock.advanceMillis(60_000);
+            client.checkReadQueue(QUEUE);
+        }
+    }
+
+    private PermissionChecker runningClient() {
+        start(false, "ldap");
+        PermissionChecker client = rights("bob", "ldap");
+        client.checkReadQueue(QUEUE);
+        return client;
     }
 
     @Test
-    void anIdleClientAsksAgainAndHearsOfTheOutage() {
-        start(false, "ldap");
-        PermissionChecker rights = rights("bob", "ldap");
-        rights.checkReadQueue(QUEUE);
+    void aBusyClientLosesARevokedPermissionWithinTheInterval() {
+        PermissionChecker client = runningClient();
+        directory.result = AccessResult.DENIED;
+        assertThatThrownBy(() -> readEveryMinute(client, 5)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void anIdleClientWaitsForTheCheckOfAnExpiredGrant() {
+        PermissionChecker client = runningClient();
+        clock.advanceMillis(301_000);
+        directory.isFrozen = true;
+        directory.result = AccessResult.DENIED;
+        assertThatThrownBy(() -> client.checkReadQueue(QUEUE)).isInstanceOf(AuthorizationPendingException.class);
+        directory.answerAll();
+        assertThatThrownBy(() -> client.checkReadQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void anOutageTakesNoGrantFromABusyOrIdleClientAndGivesNoNewOne() {
+        PermissionChecker client = runningClient();
         outage();
-        assertThatThrownBy(() -> rights.checkReadQueue(QUEUE))
+        readEveryMinute(client, 20);
+        clock.advanceMillis(3_600_000);
+        client.checkReadQueue(QUEUE);
+        assertThatThrownBy(() -> client.checkDeleteQueue(QUEUE))
                 .isInstanceOf(AccessRefusedException.class)
                 .hasMessageContaining("backend 'ldap' is unavailable");
+
+        directory.isFrozen = false;
+        directory.result = AccessResult.DENIED;
+        assertThatThrownBy(() -> readEveryMinute(client, 5)).hasMessageEndingWith("refused for user 'bob'");
+    }
+
+    @Test
+    void anUnverifiableLoginKeepsOnlyTheGrantsInSteadyUse() {
+        PermissionChecker client = runningClient();
+        directory.result = AccessResult.UNVERIFIABLE;
+        readEveryMinute(client, 20);
+        assertThat(fault()).isNull();
+        assertThatThrownBy(() -> client.checkDeleteQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        clock.advanceMillis(301_000);
+        assertThatThrownBy(() -> client.checkReadQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void aConnectionKeepsItsMostRecentGrants() {
+        PermissionChecker client = runningClient();
+        for (int i = 0; i < 1_000; i++) {
+            client.checkReadQueue(QueueName.of("/", "q" + i));
+            client.checkReadQueue(QUEUE);
+        }
+        assertThat(directory.requests).isEqualTo(1_002);
+        client.checkReadQueue(QueueName.of("/", "q0"));
+        assertThat(directory.requests).isEqualTo(1_003);
+    }
+
+    @Test
+    void theCacheKeepsALoginForEachVhost() {
+        start(true, "ldap");
+        for (String vhost : List.of("a", "b", "a")) {
+            authenticator.logIn(
+                    new LoginChain.Attempt("bob", "ldap".getBytes(UTF_8), HERE, new VhostName(vhost)), link -> true);
+        }
+        assertThat(directory.requests).isEqualTo(2);
     }
 
     @Test
     void aCommandWithSeveralQuestionsEndsWithASlowBackend() {
+        recheckInterval = Duration.ofSeconds(1);
         start(false, "ldap");
         PermissionChecker rights = rights("bob", "ldap");
         directory.isFrozen = true;

@@ -2,11 +2,13 @@ package io.leveret.node.broker.auth.http;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.LoginRequest;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.broker.auth.httpclient.BackendWorkers;
 import io.leveret.node.broker.auth.httpclient.WebAddress;
@@ -67,17 +69,19 @@ public final class HttpBackend implements AuthBackend {
 
     @Override
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
-        return logIn(user, password, true, notes);
+        return logIn(new LoginRequest(user, password, null, true), notes);
     }
 
-    /** As in RabbitMQ, a service that is only used for authorization grants no tags. */
     @Override
     public CompletionStage<LoginResult> authorize(String user, byte @Nullable [] password, Consumer<String> notes) {
-        return logIn(user, password, false, notes);
+        return logIn(new LoginRequest(user, password, null, false), notes);
     }
 
-    private CompletionStage<LoginResult> logIn(
-            String user, byte @Nullable [] password, boolean grantsTags, Consumer<String> notes) {
+    @Override
+    public CompletionStage<LoginResult> logIn(LoginRequest login, Consumer<String> notes) {
+        String user = login.user();
+        byte[] password = login.password();
+        VhostName vhost = login.vhost();
         if (user.isEmpty() || !ShortString.fits(user)) {
             return CompletableFuture.completedFuture(
                     new LoginResult.Refused("the user name is empty, or longer than 255 bytes"));
@@ -85,6 +89,9 @@ public final class HttpBackend implements AuthBackend {
         Form form = new Form("username", user);
         if (password != null) {
             form.add("password", password);
+        }
+        if (vhost != null) {
+            form.add("vhost", vhost.value());
         }
         return send(settings.user(), form).thenApply(response -> {
             if (LOGIN_REFUSED_STATUSES.contains(response.status())) {
@@ -97,7 +104,8 @@ public final class HttpBackend implements AuthBackend {
                 throw invalidResponse(settings.user(), body);
             }
             notes.accept(settings.user() + " returned allow");
-            List<String> tags = grantsTags ? parseTags(body, notes) : List.of();
+            // As in RabbitMQ, a service that is only used for authorization grants no tags.
+            List<String> tags = login.isAuthentication() ? parseTags(body, notes) : List.of();
             return new LoginResult.Accepted(new Account(new UserName(user), tags, Account.NEVER, List.of()));
         });
     }

@@ -114,6 +114,20 @@ final class Connection implements Directory {
         return values;
     }
 
+    /** Checks whether an entry exists. Any other error is unknown, not an outage, because a bind name need not be a DN. */
+    Outcome checkExists(String dn) {
+        try {
+            SearchResult result = ldap.search(
+                    dn, SearchScope.BASE, Filter.createPresenceFilter("objectClass"), SearchRequest.NO_ATTRIBUTES);
+            return result.getEntryCount() > 0 ? Outcome.YES : Outcome.UNKNOWN;
+        } catch (LDAPSearchException e) {
+            if (ResultCode.isClientSideResultCode(e.getResultCode())) {
+                throw toServerFailure(e);
+            }
+            return e.getResultCode().equals(ResultCode.NO_SUCH_OBJECT) ? Outcome.NO : Outcome.UNKNOWN;
+        }
+    }
+
     private SearchResult search(String base, Depth depth, Filter filter, String attribute) throws RejectedException {
         SearchScope scope = switch (depth) {
             case BASE -> SearchScope.BASE;

@@ -3,6 +3,7 @@ package io.leveret.node.broker.auth.ldap;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.AccessCheck.Kind;
+import io.leveret.node.broker.auth.AccessResult;
 import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.Permission;
 import io.leveret.node.broker.auth.Scope;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the LDAP access queries for one user. Thread-safe. */
@@ -20,15 +22,15 @@ final class LdapAuthorizer implements Authorizer {
     private final String dn;
     private final @Nullable Identity searchAccount;
     private final Queries queries;
-    private final ServerPool servers;
+    private final AccessSearcher searcher;
 
     /** @param searchAccount the account for LDAP searches; null if the queries needed none at login time */
-    LdapAuthorizer(String user, String dn, @Nullable Identity searchAccount, Queries queries, ServerPool servers) {
+    LdapAuthorizer(String user, String dn, @Nullable Identity searchAccount, Queries queries, AccessSearcher searcher) {
         this.user = user;
         this.dn = dn;
         this.searchAccount = searchAccount;
         this.queries = queries;
-        this.servers = servers;
+        this.searcher = searcher;
     }
 
     @Override
@@ -44,23 +46,25 @@ final class LdapAuthorizer implements Authorizer {
 
     @Override
     public CompletionStage<Boolean> checkRemotely(AccessCheck check, Consumer<String> notes) {
-        Identity identity = searchAccount;
-        if (identity == null) {
-            return CompletableFuture.completedFuture(evaluateOffline(check, false) == Outcome.YES);
+        return verifyAccess(check, true, notes).thenApply(AccessResult.ALLOWED::equals);
+    }
+
+    @Override
+    public CompletionStage<AccessResult> verifyAccess(AccessCheck check, boolean isAwaited, Consumer<String> notes) {
+        if (searchAccount == null) {
+            return CompletableFuture.completedFuture(AccessResult.of(evaluateOffline(check, false) == Outcome.YES));
         }
         Variables variables = new Variables(user, dn, check, false);
-        return servers.submit(request -> {
-            try {
-                return request.call(
-                        ServerPool.Purpose.SEARCH,
-                        identity,
-                        connection -> queries.queryFor(check).evaluate(new QueryContext(variables, connection, notes))
-                                == Outcome.YES);
-            } catch (RejectedException e) {
-                notes.accept(e.reason());
-                return false;
-            }
-        });
+        Predicate<Directory> query = directory ->
+                queries.queryFor(check).evaluate(new QueryContext(variables, directory, notes)) == Outcome.YES;
+        return searcher.search(dn, searchAccount, query, isAwaited, notes);
+    }
+
+    @Override
+    public @Nullable String refusalHint(AccessCheck denied) {
+        return searchAccount == null || checkLocally(denied) != null
+                ? null
+                : searcher.describeAccountChange(dn, searchAccount);
     }
 
     @Override

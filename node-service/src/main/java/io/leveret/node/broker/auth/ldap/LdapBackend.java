@@ -2,9 +2,11 @@ package io.leveret.node.broker.auth.ldap;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authorizer;
+import io.leveret.node.broker.auth.LoginRequest;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.broker.auth.ldap.LoginSettings.Lookup;
 import io.leveret.node.broker.auth.ldap.ServerPool.Purpose;
@@ -29,11 +31,13 @@ final class LdapBackend implements AuthBackend {
     static final int MAX_PASSWORD_BYTES = 1_024;
 
     private final ServerPool servers;
+    private final AccessSearcher searcher;
     private final LoginSettings settings;
     private final Queries queries;
 
-    LdapBackend(ServerPool servers, LoginSettings settings, Queries queries) {
+    LdapBackend(ServerPool servers, AccessSearcher searcher, LoginSettings settings, Queries queries) {
         this.servers = servers;
+        this.searcher = searcher;
         this.settings = settings;
         this.queries = queries;
     }
@@ -45,6 +49,14 @@ final class LdapBackend implements AuthBackend {
 
     @Override
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
+        return logIn(new LoginRequest(user, password, null, true), notes);
+    }
+
+    @Override
+    public CompletionStage<LoginResult> logIn(LoginRequest login, Consumer<String> notes) {
+        String user = login.user();
+        byte[] password = login.password();
+        VhostName vhost = login.vhost();
         if (user.isBlank() || user.getBytes(StandardCharsets.UTF_8).length > ShortString.BYTES_MAX) {
             return refused("the name is empty, or has more than " + ShortString.BYTES_MAX + " bytes");
         }
@@ -58,7 +70,7 @@ final class LdapBackend implements AuthBackend {
         if (password == null) {
             return otherBind == null
                     ? refused("a login without a password needs auth_ldap.other_bind")
-                    : logIn(new LoginAttempt(user, expandedDn, otherBind, notes));
+                    : logIn(new LoginAttempt(user, expandedDn, otherBind, vhost, notes));
         }
         // Servers treat a bind without a password as anonymous, and some truncate a password at its first NUL.
         if (password.length == 0 || password[0] == 0) {
@@ -66,7 +78,7 @@ final class LdapBackend implements AuthBackend {
         } else if (password.length > MAX_PASSWORD_BYTES) {
             return refused("the password has more than " + MAX_PASSWORD_BYTES + " bytes");
         }
-        return logIn(new LoginAttempt(user, expandedDn, Identity.user(bindName, password), notes));
+        return logIn(new LoginAttempt(user, expandedDn, Identity.user(bindName, password), vhost, notes));
     }
 
     private static CompletionStage<LoginResult> refused(String reason) {
@@ -74,7 +86,12 @@ final class LdapBackend implements AuthBackend {
     }
 
     /** A login in progress. For a certificate login, the identity is the {@code other_bind} service account. */
-    private record LoginAttempt(String user, String expandedDn, Identity identity, Consumer<String> notes) {}
+    private record LoginAttempt(
+            String user,
+            String expandedDn,
+            Identity identity,
+            @Nullable VhostName vhost,
+            Consumer<String> notes) {}
 
     private CompletionStage<LoginResult> logIn(LoginAttempt login) {
         return servers.submit(request -> {
@@ -141,7 +158,9 @@ final class LdapBackend implements AuthBackend {
 
     private LoginResult createAccount(LoginAttempt login, String dn, Directory directory) {
         login.notes().accept("the DN is " + dn);
-        QueryContext context = new QueryContext(Variables.ofLogin(login.user(), dn), directory, login.notes());
+        searcher.onLogin(dn, login.identity());
+        QueryContext context =
+                new QueryContext(Variables.ofTags(login.user(), dn, login.vhost()), directory, login.notes());
         List<String> tags = new ArrayList<>();
         for (Map.Entry<String, Query> entry : queries.tags().entrySet()) {
             Outcome outcome = entry.getValue().evaluate(context);
@@ -165,7 +184,7 @@ final class LdapBackend implements AuthBackend {
         Identity userIdentity = state.size() > 1 ? new Identity(state.get(0), state.get(1), null) : null;
         Identity otherBind = settings.otherBind();
         return new LdapAuthorizer(
-                account.name().value(), state.get(0), otherBind == null ? userIdentity : otherBind, queries, servers);
+                account.name().value(), state.get(0), otherBind == null ? userIdentity : otherBind, queries, searcher);
     }
 
     /** Also verifies the service accounts and the DN lookup, since every login depends on them. */

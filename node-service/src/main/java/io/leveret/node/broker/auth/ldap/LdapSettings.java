@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 public record LdapSettings(ServerSettings servers, LoginSettings logins, Queries queries) implements BackendSettings {
     @Override
     public AuthBackend open(LongSupplier currentTimeMillis) {
-        return new LdapBackend(new ServerPool(servers, currentTimeMillis), logins, queries);
+        ServerPool pool = new ServerPool(servers, currentTimeMillis);
+        return new LdapBackend(pool, new AccessSearcher(pool, currentTimeMillis), logins, queries);
     }
 }

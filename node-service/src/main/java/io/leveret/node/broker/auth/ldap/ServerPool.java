@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * Manages the LDAP servers, their idle connections, and the worker threads that block on them. A failed server is tried
  * last until a probe reaches it, so that only the probe waits for its timeout. Thread-safe. Queues at most
  * {@link #MAX_QUEUED} requests.
+ *
+ * <p>A connection that has searched as a user is <em>retained</em> outside the pool, for the case that the user's
+ * password changes. Each server has at most {@link ServerSettings#poolSize} idle connections, and as many retained ones.
  */
 final class ServerPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPool.class);
@@ -39,7 +43,7 @@ final class ServerPool implements AutoCloseable {
     private final ServerSettings settings;
     private final LongSupplier clock;
     private final Connector connector;
-    private final ServiceAccountBinder serviceBinder;
+    private final Binder binder;
     private final List<Server> servers;
     private final WorkerPool workers;
     private volatile boolean isClosed;
@@ -49,6 +53,8 @@ final class ServerPool implements AutoCloseable {
         LOGIN,
         /** A search, which may reuse a connection that is already bound. */
         SEARCH,
+        /** A search on a retained connection, which never binds. */
+        RETAINED_SEARCH,
         /** A health check, which always binds, and tries all servers in their configured order, even failed ones. */
         PROBE
     }
@@ -63,13 +69,17 @@ final class ServerPool implements AutoCloseable {
         this.settings = settings;
         this.clock = currentTimeMillis;
         this.connector = new Connector(settings);
-        this.serviceBinder = new ServiceAccountBinder(currentTimeMillis);
+        this.binder = new Binder(currentTimeMillis);
         this.servers = settings.hosts().stream().map(Server::new).toList();
         this.workers = new WorkerPool("ldap", settings.poolSize(), MAX_QUEUED);
     }
 
     Duration timeout() {
         return settings.overallTimeout();
+    }
+
+    Binder binder() {
+        return binder;
     }
 
     /** Runs a task on a thread that may block. */
@@ -91,7 +101,7 @@ final class ServerPool implements AutoCloseable {
     public void close() {
         isClosed = true;
         workers.close();
-        servers.forEach(Server::closeIdle);
+        servers.forEach(Server::closeExpired);
     }
 
     /** One login, access check or health probe, whose LDAP operations share a deadline. Not thread-safe. */
@@ -109,8 +119,10 @@ final class ServerPool implements AutoCloseable {
          *     wrong
          */
         <T> T call(Purpose purpose, Identity identity, LdapOperation<T> operation) throws RejectedException {
-            if (identity.isService()) {
-                serviceBinder.checkBackoff(identity);
+            if (servers.isEmpty()) {
+                throw new RejectedException("auth_ldap.servers names no server");
+            } else if (usesStoredPassword(purpose, identity)) {
+                binder.checkBackoff(identity);
             }
             Deque<Server> untried = orderServers(purpose);
             Set<Server> retried = new HashSet<>();
@@ -140,6 +152,27 @@ final class ServerPool implements AutoCloseable {
                             : String.join("; ", failures.values()));
         }
 
+        /**
+         * Runs the operation on a connection that the user has bound earlier, with any password. Returns empty if there
+         * is none, or another thread is using it.
+         */
+        <T> Optional<T> callRetained(Identity user, LdapOperation<T> operation) {
+            for (Server server : orderServers(Purpose.RETAINED_SEARCH)) {
+                PooledConnection retained = server.acquireRetained(user);
+                if (retained == null) {
+                    continue;
+                }
+                try {
+                    return Optional.of(attempt(server, retained, Purpose.RETAINED_SEARCH, user, operation));
+                } catch (RejectedException | ServerFailedException e) {
+                    if (e instanceof ServerFailedException failure && failure.isTimeout()) {
+                        throw unavailable(server + ": " + e.getMessage());
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
         private Deque<Server> orderServers(Purpose purpose) {
             Deque<Server> order = new ArrayDeque<>();
             List<Server> failed = new ArrayList<>();
@@ -161,19 +194,23 @@ final class ServerPool implements AutoCloseable {
             Connection connection = idle == null ? connector.open(server.host) : idle.connection();
             long boundAt = idle == null ? clock.getAsLong() : idle.boundAt();
             boolean isUsable = false;
+            boolean isRetained = false;
             try {
-                if (purpose != Purpose.SEARCH
-                        || !connection.identity().hasSameCredentials(identity)
-                        || isOlderThan(boundAt, MAX_BIND_AGE)) {
-                    boundAt = clock.getAsLong();
-                    if (identity.isService()) {
-                        serviceBinder.bind(connection, server.host, identity);
+                boolean isBound = purpose == Purpose.SEARCH
+                        && connection.identity().hasSameCredentials(identity)
+                        && !isOlderThan(boundAt, MAX_BIND_AGE);
+                if (!isBound && purpose != Purpose.RETAINED_SEARCH) {
+                    long startedAt = clock.getAsLong();
+                    if (usesStoredPassword(purpose, identity)) {
+                        binder.bind(connection, server.host, identity);
                     } else {
                         connection.bind(identity);
                     }
+                    boundAt = startedAt;
                 }
                 T result = operation.execute(connection);
                 isUsable = true;
+                isRetained = identity.isUser() && purpose != Purpose.LOGIN;
                 return result;
             } catch (RejectedException e) {
                 isUsable = true;
@@ -184,12 +221,16 @@ final class ServerPool implements AutoCloseable {
             } finally {
                 if (isUsable) {
                     server.setFailure(null);
-                    server.release(new PooledConnection(connection, boundAt, clock.getAsLong()));
+                    server.release(new PooledConnection(connection, boundAt, clock.getAsLong()), isRetained);
                 } else {
                     connection.close();
                 }
             }
         }
+    }
+
+    private static boolean usesStoredPassword(Purpose purpose, Identity identity) {
+        return identity.isService() || (identity.isUser() && purpose == Purpose.SEARCH);
     }
 
     /** Returns whether the time is at least {@code age} ago, or as far in the future if the clock was set back. */
@@ -202,6 +243,9 @@ final class ServerPool implements AutoCloseable {
         private final String host;
         /** Idle connections, most recently used first. */
         private final Deque<PooledConnection> idle = new ArrayDeque<>();
+
+        /** Retained connections by DN, least recently used first. */
+        private final Map<String, PooledConnection> retained = new LinkedHashMap<>();
 
         private boolean hasFailed;
 
@@ -225,18 +269,42 @@ final class ServerPool implements AutoCloseable {
             return chosen;
         }
 
-        synchronized void release(PooledConnection pooled) {
-            idle.addFirst(pooled);
+        synchronized @Nullable PooledConnection acquireRetained(Identity user) {
+            return retained.remove(user.name());
+        }
+
+        synchronized void release(PooledConnection pooled, boolean isRetained) {
+            PooledConnection spare = isRetained ? retain(pooled) : pooled;
+            if (spare != null) {
+                idle.addFirst(spare);
+            }
             closeExpired();
         }
 
+        /** Returns the connection that this one replaces, if any. */
+        private @Nullable PooledConnection retain(PooledConnection pooled) {
+            String dn = pooled.connection().identity().name();
+            PooledConnection replaced = retained.remove(dn);
+            retained.put(dn, pooled);
+            return retained.size() > settings.poolSize()
+                    ? retained.remove(retained.keySet().iterator().next())
+                    : replaced;
+        }
+
         synchronized void closeExpired() {
-            while (!idle.isEmpty()
-                    && (isClosed
-                            || idle.size() > settings.poolSize()
-                            || isOlderThan(idle.getLast().usedAt(), settings.idleTimeout()))) {
+            idle.removeIf(this::closeIfExpired);
+            retained.values().removeIf(this::closeIfExpired);
+            while (idle.size() > settings.poolSize()) {
                 idle.removeLast().connection().close();
             }
+        }
+
+        private boolean closeIfExpired(PooledConnection pooled) {
+            boolean isExpired = isClosed || isOlderThan(pooled.usedAt(), settings.idleTimeout());
+            if (isExpired) {
+                pooled.connection().close();
+            }
+            return isExpired;
         }
 
         synchronized void closeIdle() {

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.auth.ldap;
 
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -7,13 +8,21 @@ import org.jspecify.annotations.Nullable;
  * The values of the variables during one login or access check. Deterministic.
  *
  * @param dn null until the login has resolved it
- * @param accessCheck null during the login
+ * @param accessCheck null for the patterns of a login
  * @param isAnyName whether the check covers all resource names and routing keys, which then have no value
  */
 record Variables(String user, @Nullable String dn, @Nullable AccessCheck accessCheck, boolean isAnyName) {
 
+    /** As in RabbitMQ, the variable stays as it is written in the tag queries of a login that names no vhost. */
+    private static final VhostName NO_VHOST = new VhostName(Variable.VHOST.toString());
+
     static Variables ofLogin(String user, @Nullable String dn) {
         return new Variables(user, dn, null, false);
+    }
+
+    /** Returns the variables of tag queries, which are those of a vhost check. */
+    static Variables ofTags(String user, String dn, @Nullable VhostName vhost) {
+        return new Variables(user, dn, AccessCheck.vhost(vhost == null ? NO_VHOST : vhost, ""), false);
     }
 
     /** Returns the variable's value, or null if it has none in this context. */

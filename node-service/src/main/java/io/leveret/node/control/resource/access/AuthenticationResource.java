@@ -71,7 +71,7 @@ public final class AuthenticationResource {
             // Older admin servers identify users by name alone, so they may only log in internal users.
             default -> ChainLink.INTERNAL::equals;
         };
-        Attempt attempt = toAttempt(credentials);
+        Attempt attempt = toAttempt(credentials, credentials.vhost());
         Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, backendFilter));
         // The "by" parameter marks a password check by an operator, which is not counted as a login attempt.
         if (!request.query().containsKey("by")) {
@@ -146,13 +146,17 @@ public final class AuthenticationResource {
     }
 
     private HandlerResponse explain(ControlRequest request) {
-        Attempt attempt = toAttempt(request.json(Credentials.class));
+        Attempt attempt =
+                toAttempt(request.json(Credentials.class), request.query().get("vhost"));
         return HandlerResponse.ok(new LoginExplainer(resources.context(), request.query()).explain(attempt));
     }
 
-    private static Attempt toAttempt(Credentials creds) {
+    private Attempt toAttempt(Credentials creds, @Nullable String vhost) {
         return new Attempt(
-                creds.username(), creds.password().getBytes(StandardCharsets.UTF_8), parseAddress(creds.peerHost()));
+                creds.username(),
+                creds.password().getBytes(StandardCharsets.UTF_8),
+                parseAddress(creds.peerHost()),
+                authenticator().findVhost(vhost));
     }
 
     private static InetAddress parseAddress(String host) {

@@ -17,6 +17,7 @@ import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.LoginRequest;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.broker.auth.Permission;
 import io.leveret.node.config.BackendsOfFiles;
@@ -151,6 +152,8 @@ class HttpBackendTest {
 
         done(backend.authenticate("a&b=é", new byte[] {' ', '#', (byte) 0xff}, notes::add));
         done(backend.authenticate("ann", null, notes::add));
+        done(backend.logIn(new LoginRequest("ann", new byte[] {'x'}, ROOT, true), notes::add));
+        done(backend.logIn(new LoginRequest("bob", null, ROOT, false), notes::add));
         done(ask(AccessCheck.vhost(ROOT, "::1")));
         done(ask(AccessCheck.resource(AccessCheck.Kind.QUEUE, ROOT, "q&permission=read", Permission.CONFIGURE)));
         done(ask(AccessCheck.topic(ROOT, "x", Permission.WRITE, "a.#")));
@@ -161,6 +164,8 @@ class HttpBackendTest {
                 .containsExactly(
                         "/user username=a%26b%3D%C3%A9&password=+%23%FF",
                         "/user username=ann",
+                        "/user username=ann&password=x&vhost=%2F",
+                        "/user username=bob&vhost=%2F",
                         "/vhost username=ann&vhost=%2F&ip=%3A%3A1&tags=a+b",
                         "/resource username=ann&vhost=%2F&resource=queue&name=q%26permission%3Dread&permission=configure&tags=a+b",
                         "/topic username=ann&vhost=%2F&resource=topic&name=x&permission=write&tags=a+b&routing_key=a.%23"
