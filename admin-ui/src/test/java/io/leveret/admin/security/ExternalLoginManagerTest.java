@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.catalina.connector.Connector;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,26 @@ class ExternalLoginManagerTest extends WithoutBrowserTest {
         logIn("guest", "ldap:mgt");
         logIn("guest", "pw");
         assertThat(get("/users").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void anApiLoginNamesTheVhostOfThePathOrElseOfTheHeader() throws Exception {
+        List<String> vhosts = new CopyOnWriteArrayList<>();
+        NODE.on(FakeLogins.BY_PASSWORD, request -> {
+            vhosts.add(String.valueOf(FakeLogins.credentials(request).vhost()));
+            return FakeLogins.REFUSED;
+        });
+        String basic = "Basic YTpi";
+
+        api("/whoami", basic);
+        for (String path : List.of("/api/whoami", "/api/policies/a%2Fb")) {
+            send(HttpRequest.newBuilder(uri(path))
+                    .header("Authorization", basic)
+                    .header("X-Vhost", "shop")
+                    .build());
+        }
+
+        assertThat(vhosts).containsExactly("null", "shop", "a/b");
     }
 
     @Test

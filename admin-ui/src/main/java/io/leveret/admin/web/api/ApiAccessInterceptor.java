@@ -58,7 +58,7 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
             response.setHeader(HttpHeaders.WWW_AUTHENTICATE, defaultScheme() + REALM);
             return false;
         }
-        SignedInUser user = authenticate(header, request.getRemoteAddr());
+        SignedInUser user = authenticate(header, request.getRemoteAddr(), loginVhost(request));
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, method);
@@ -67,20 +67,20 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         return true;
     }
 
-    private SignedInUser authenticate(String header, String peer) {
+    private SignedInUser authenticate(String header, String peer, @Nullable String vhost) {
         Optional<AuthenticatedUser> user = Optional.empty();
         boolean isBearer = hasScheme(header, BEARER);
         if (isBearer) {
             user = queries.authenticate(
                     LoginKind.TOKEN,
-                    parseToken(header.substring(BEARER.length()).strip(), peer));
+                    parseToken(header.substring(BEARER.length()).strip(), peer).inVhost(vhost));
         } else if (hasScheme(header, BASIC)) {
             if (!settings.hasBasicAuth()) {
                 throw denied("HTTP access denied: basic auth disabled");
             }
             user = queries.authenticate(
                     LoginKind.PASSWORD,
-                    parseBasic(header.substring(BASIC.length()).strip(), peer));
+                    parseBasic(header.substring(BASIC.length()).strip(), peer).inVhost(vhost));
         }
         String challenge = (isBearer ? BEARER : defaultScheme()) + REALM;
         return SignedInUser.of(
@@ -133,11 +133,21 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 });
     }
 
+    /** Returns the vhost that backends get with the login. As in RabbitMQ, the path takes precedence over the header. */
+    private static @Nullable String loginVhost(HttpServletRequest request) {
+        String vhost = pathVhost(request);
+        return vhost == null ? request.getHeader("X-Vhost") : vhost;
+    }
+
     @SuppressWarnings("unchecked")
-    private static void checkVhost(SignedInUser user, HandlerMethod method, HttpServletRequest request) {
+    private static @Nullable String pathVhost(HttpServletRequest request) {
         Map<String, String> vars =
                 (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
-        String vhost = vars == null ? null : vars.get("vhost");
+        return vars == null ? null : vars.get("vhost");
+    }
+
+    private static void checkVhost(SignedInUser user, HandlerMethod method, HttpServletRequest request) {
+        String vhost = pathVhost(request);
         if (vhost != null && !user.maySee(vhost)) {
             RequiresTag required = requiredTag(method);
             boolean isPolicy = required != null && required.value() == Tag.POLICYMAKER;
