@@ -51,11 +51,16 @@ final class AuthSettings {
                 List.copyOf(chain),
                 backends,
                 Set.copyOf(cached),
-                cached.isEmpty() ? Duration.ZERO : env.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
+                cached.isEmpty() ? Duration.ZERO : cacheTime(env),
                 env.flag("LEVERET_AUTH_CACHE_REFUSALS"),
                 OAuthVariables.expiryGrace(env),
                 loopbackUsers(env),
                 env.seconds("LEVERET_AUTH_RECHECK_SECONDS", ChainSettings.DEFAULT_RECHECK_SECONDS, 1, 86_400));
+    }
+
+    private static Duration cacheTime(EnvironmentSettings env) {
+        return Duration.ofMillis(
+                CappedNumbers.read(env, "LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 0, CappedNumbers.MAX_LIFETIME_MILLIS));
     }
 
     private static BackendSettings readBackend(String name, String variable, EnvironmentSettings env) {

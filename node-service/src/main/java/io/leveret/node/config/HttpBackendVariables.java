@@ -53,7 +53,8 @@ final class HttpBackendVariables {
     }
 
     private static Duration timeout(EnvironmentSettings env, String variable, int fallback) {
-        Duration timeout = env.millis(variable, fallback, 1);
+        Duration timeout =
+                Duration.ofMillis(CappedNumbers.read(env, variable, fallback, 0, CappedNumbers.MAX_TIMEOUT_MILLIS));
         if (timeout.isZero()) {
             throw new ConfigException(variable + ": " + Values.invalid("timeout", "0", "at least 1 millisecond"));
         }

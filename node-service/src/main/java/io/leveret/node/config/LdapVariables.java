@@ -16,9 +16,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the settings of the LDAP backend. */
 final class LdapVariables {
+    private static final Logger LOG = LoggerFactory.getLogger(LdapVariables.class);
+    private static final String PORT = "LEVERET_LDAP_PORT";
     private static final String SERVERS = "LEVERET_LDAP_SERVERS";
     private static final String LDAPS = "LEVERET_LDAP_USE_SSL";
     private static final String START_TLS = "LEVERET_LDAP_USE_STARTTLS";
@@ -27,6 +31,7 @@ final class LdapVariables {
     private static final String LOOKUP_ATTRIBUTE = "LEVERET_LDAP_DN_LOOKUP_ATTRIBUTE";
     private static final String LOOKUP_BASE = "LEVERET_LDAP_DN_LOOKUP_BASE";
     private static final String ALLOW_ALL_QUERY = "{constant, true}";
+    private static final int MIN_TIMEOUT_MILLIS = 50;
     private static final int MAX_SERVERS = 16;
     private static final int MAX_POOL_SIZE = 1_024;
 
@@ -52,28 +57,49 @@ final class LdapVariables {
     }
 
     private ServerSettings serverSettings() {
+        List<String> hosts = hosts();
+        return new ServerSettings(
+                hosts,
+                parse(PORT + ": ", () -> Values.number("number", env.string(PORT, "389"), 1, Values.PORT_MAX)),
+                tls(),
+                timeout(hosts.size()),
+                Duration.ofMillis(
+                        env.string(IDLE_TIMEOUT, "").equals("infinity")
+                                ? Long.MAX_VALUE
+                                : CappedNumbers.read(env, IDLE_TIMEOUT, 300_000, 0, Long.MAX_VALUE)),
+                (int) CappedNumbers.read(env, "LEVERET_LDAP_POOL_SIZE", 64, 1, MAX_POOL_SIZE));
+    }
+
+    private List<String> hosts() {
         List<String> hosts = env.list(SERVERS, "none");
-        if (hosts.isEmpty() || hosts.size() > MAX_SERVERS) {
-            throw new ConfigException(
-                    SERVERS + " (auth_ldap.servers): the backend ldap needs 1 to " + MAX_SERVERS + " servers");
-        }
         for (String host : hosts) {
             if (host.contains("/") || host.matches("[^:]*:[^:]*")) {
                 throw new ConfigException(SERVERS + " (auth_ldap.servers): "
                         + Values.invalid("server", host, "a host name or address; the port is auth_ldap.port"));
             }
         }
-        Duration timeout = env.millis(TIMEOUT, 0, 50);
-        return new ServerSettings(
-                hosts,
-                number("LEVERET_LDAP_PORT", 389, 1, Values.PORT_MAX),
-                tls(),
-                timeout.isZero() ? ServerSettings.defaultTimeout(hosts.size()) : timeout,
-                Duration.ofMillis(
-                        env.string(IDLE_TIMEOUT, "").equals("infinity")
-                                ? Long.MAX_VALUE
-                                : number(IDLE_TIMEOUT, 300_000, 0, Integer.MAX_VALUE)),
-                number("LEVERET_LDAP_POOL_SIZE", 64, 1, MAX_POOL_SIZE));
+        if (hosts.isEmpty()) {
+            LOG.warn("{} (auth_ldap.servers) names no server, so the backend ldap refuses every login", SERVERS);
+        } else if (hosts.size() > MAX_SERVERS) {
+            LOG.warn("{} (auth_ldap.servers): only the first {} servers are used", SERVERS, MAX_SERVERS);
+        }
+        return hosts.stream().limit(MAX_SERVERS).toList();
+    }
+
+    private Duration timeout(int serverCount) {
+        long millis = CappedNumbers.read(env, TIMEOUT, 0, 0, CappedNumbers.MAX_TIMEOUT_MILLIS);
+        if (millis >= MIN_TIMEOUT_MILLIS) {
+            return Duration.ofMillis(millis);
+        }
+        Duration fallback = ServerSettings.defaultTimeout(serverCount);
+        if (millis > 0) {
+            LOG.warn(
+                    "{} (auth_ldap.timeout): {} ms is too short, and was probably meant as seconds, so {} ms apply",
+                    TIMEOUT,
+                    millis,
+                    fallback.toMillis());
+        }
+        return fallback;
     }
 
     private ServerSettings.@Nullable Tls tls() {
@@ -126,7 +152,7 @@ final class LdapVariables {
 
     private LoginSettings.@Nullable Lookup lookup() {
         String attribute = nullIfNone(LOOKUP_ATTRIBUTE);
-        String base = nullIfNone(LOOKUP_BASE);
+        String base = firstBase(LOOKUP_BASE);
         if (attribute == null) {
             return null;
         } else if (base == null) {
@@ -157,7 +183,6 @@ final class LdapVariables {
     }
 
     private Queries queries() {
-        String groupBase = nullIfNone("LEVERET_LDAP_GROUP_LOOKUP_BASE");
         return parse(
                 "",
                 () -> new Queries(
@@ -165,7 +190,21 @@ final class LdapVariables {
                         env.string("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", ALLOW_ALL_QUERY),
                         env.string("LEVERET_LDAP_TOPIC_ACCESS_QUERY", ALLOW_ALL_QUERY),
                         env.string("LEVERET_LDAP_TAG_QUERIES", "[]"),
-                        groupBase == null ? nullIfNone(LOOKUP_BASE) : groupBase));
+                        firstBase("LEVERET_LDAP_GROUP_LOOKUP_BASE", LOOKUP_BASE)));
+    }
+
+    /** Returns the first base DN that is set. As a last resort, an empty one is the root, as in a global catalog. */
+    private @Nullable String firstBase(String... variables) {
+        String root = null;
+        for (String variable : variables) {
+            String base = nullIfNone(variable);
+            if (base != null) {
+                return base;
+            } else if (env.environment().getOrDefault(variable, "none").isBlank()) {
+                root = "";
+            }
+        }
+        return root;
     }
 
     private @Nullable String nullIfNone(String variable) {
@@ -180,11 +219,6 @@ final class LdapVariables {
             throw new ConfigException(variable + ": expected " + fallback + " or " + alternative);
         }
         return value;
-    }
-
-    private int number(String variable, int fallback, int min, int max) {
-        String text = env.string(variable, String.valueOf(fallback));
-        return parse(variable + ": ", () -> Values.number("number", text, min, max));
     }
 
     private static <T> T parse(String errorPrefix, Supplier<T> parser) {

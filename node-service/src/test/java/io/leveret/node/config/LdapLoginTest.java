@@ -289,6 +289,14 @@ class LdapLoginTest {
     }
 
     @Test
+    void withoutServersEveryLoginIsRefusedAndTheProbeSaysWhy() throws Exception {
+        open(PATTERN, "{servers, []}");
+
+        expectRefusal("ann", "ann-secret", "auth_ldap.servers names no server");
+        assertThatThrownBy(() -> result(backend.probe())).hasMessageContaining("names no server");
+    }
+
+    @Test
     void aFailingServiceAccountOrLookupIsAnOutage() throws Exception {
         Server server = new Server("127.0.0.1");
         open("", SERVICE.replace("base, \"o=test", "base, \"ou=gone,o=test"));
