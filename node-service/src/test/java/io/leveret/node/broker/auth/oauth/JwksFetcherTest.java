@@ -3,6 +3,7 @@ package io.leveret.node.broker.auth.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.nimbusds.jose.jwk.RSAKey;
 import com.sun.net.httpserver.HttpExchange;
@@ -21,12 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JwksFetcherTest extends TokenFixture {
@@ -164,6 +168,76 @@ class JwksFetcherTest extends TokenFixture {
         assertThat(requests).containsExactly(DISCOVERY, "/keys?app=1");
         assertThat(refusal(token("iss", "https://sts.windows.net/" + tenant.replace('3', '5') + "/")))
                 .contains("issuer is");
+    }
+
+    /** The settings of RabbitMQ 3.13's guides, each with the claims that its provider issues. */
+    static Stream<Arguments> guides() {
+        String admin = "rabbitmq.tag:administrator";
+        return Stream.of(
+                arguments(
+                        "Keycloak",
+                        """
+                        management.oauth_provider_url = http://localhost:8080/realm
+                        auth_oauth2.issuer = BASE/realm
+                        auth_oauth2.additional_scopes_key = extra_scope
+                        auth_oauth2.https.peer_verification = verify_none
+                        """,
+                        "",
+                        "http://localhost:8080/realm",
+                        claims("scope", "email", "extra_scope", admin)),
+                arguments(
+                        "Auth0",
+                        """
+                        auth_oauth2.issuer = BASE/realm
+                        auth_oauth2.additional_scopes_key = permissions
+                        auth_oauth2.https.hostname_verification = wildcard
+                        """,
+                        "",
+                        "BASE/realm/",
+                        claims("aud", List.of("rabbitmq", "userinfo"), "permissions", List.of(admin))),
+                arguments(
+                        "Okta",
+                        """
+                        management.oauth_metadata_url = BASE/realm/.well-known/oauth-authorization-server
+                        auth_oauth2.jwks_url = BASE/keys?app=1
+                        auth_oauth2.additional_scopes_key = role
+                        auth_oauth2.verify_aud = false
+                        """,
+                        "{scope_aliases, #{<<\"admin\">> => [<<\"" + admin + "\">>]}}",
+                        "BASE/realm",
+                        claims("aud", "api://default", "role", "admin")),
+                arguments(
+                        "UAA",
+                        """
+                        auth_oauth2.issuer = BASE/realm
+                        auth_oauth2.default_key = k1
+                        auth_oauth2.verify_aud = false
+                        """,
+                        "",
+                        "BASE/realm/oauth/token",
+                        claims("aud", List.of("client"), "scope", List.of(admin))),
+                arguments(
+                        "Entra ID",
+                        """
+                        management.oauth_provider_url = BASE/realm
+                        auth_oauth2.jwks_url = BASE/keys?app=1
+                        auth_oauth2.additional_scopes_key = roles
+                        """,
+                        "",
+                        "https://sts.windows.net/tenant/",
+                        claims("nbf", NOW, "roles", List.of(admin))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("guides")
+    void rabbitMqsGuideWorks(String provider, String conf, String advanced, String issuer, Map<String, Object> claims)
+            throws Exception {
+        documents.put(DISCOVERY, Map.of("jwks_uri", base + "/keys?app=1", "issuer", base + "/realm/oauth/token"));
+        open(conf.replace("BASE", base) + "auth_oauth2.https.cacertfile = " + authority, advanced);
+        claims.put("iss", issuer.replace("BASE", base));
+
+        assertThat(warnings).isEmpty();
+        assertThat(accepted(token("k1", SIGNER, claims)).tags()).as(provider).containsExactly("administrator");
     }
 
     @Test
