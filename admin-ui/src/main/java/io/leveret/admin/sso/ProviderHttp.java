@@ -2,16 +2,15 @@ package io.leveret.admin.sso;
 
 import io.leveret.admin.sso.ProviderSettings.Trust;
 import io.leveret.model.Causes;
+import io.leveret.model.server.PemFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,10 +72,7 @@ final class ProviderHttp {
     }
 
     private static KeyStore loadCas(ProviderSettings provider) throws IOException, GeneralSecurityException {
-        List<Certificate> cas = new ArrayList<>();
-        try (InputStream pem = Files.newInputStream(Path.of(provider.caFile()))) {
-            cas.addAll(CertificateFactory.getInstance("X.509").generateCertificates(pem));
-        }
+        List<Certificate> cas = new ArrayList<>(PemFile.readCertificates(Path.of(provider.caFile())));
         if (provider.trust() == Trust.CA_FILE_AND_JAVA) {
             cas.addAll(List.of(trustManager(null).getAcceptedIssuers()));
         }

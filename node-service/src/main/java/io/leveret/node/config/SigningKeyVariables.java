@@ -1,12 +1,12 @@
 package io.leveret.node.config;
 
 import io.leveret.model.Causes;
+import io.leveret.model.TextFile;
 import io.leveret.model.Values;
 import io.leveret.model.settings.ErlangTerm;
 import io.leveret.node.broker.auth.oauth.ResourceServer.KeyConfig;
 import io.leveret.node.broker.auth.oauth.SigningKey;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +70,7 @@ record SigningKeyVariables(Consumer<String> warnings) {
         ErlangTerm value = pair.size() == 2 ? pair.get(1) : term;
         try {
             return switch (pair.size() == 2 ? pair.get(0).word() : "") {
-                case "pem_file" -> SigningKey.parse(Files.readString(Path.of(value.word())));
+                case "pem_file" -> SigningKey.parse(TextFile.read(Path.of(value.word())));
                 case "pem", "json", "map" ->
                     value.isSimple() ? SigningKey.parse(value.word()) : parseJwk(TermMap.of(setting, value));
                 default ->

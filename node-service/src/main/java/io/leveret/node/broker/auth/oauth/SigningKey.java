@@ -74,8 +74,8 @@ public final class SigningKey {
     }
 
     private static PublicKey parsePem(String text) {
-        // Strip the indentation that PEM text often has in RabbitMQ's advanced.config.
-        try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+", "")))) {
+        // Strip trailing spaces, and the indentation that PEM text often has in advanced.config.
+        try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+|\\h+$", "")))) {
             for (Object pem = parser.readObject(); pem != null; pem = parser.readObject()) {
                 SubjectPublicKeyInfo keyInfo = publicKeyOf(pem);
                 if (keyInfo != null) {

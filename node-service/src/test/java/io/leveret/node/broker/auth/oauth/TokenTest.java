@@ -9,6 +9,7 @@ import com.nimbusds.jose.jwk.ECKey;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.config.ConfigException;
+import java.nio.file.Files;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.interfaces.ECPublicKey;
@@ -237,6 +238,15 @@ class TokenTest extends TokenFixture {
         accepted(signed(unsigned(Map.of("alg", algorithm, "kid", "k"), claims()), signature, pair));
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "UTF-16LE"})
+    void aKeyFileMayComeFromWindows(String encoding) throws Exception {
+        String text = "\uFEFF" + pem(SIGNER.getKeyPair()).replaceAll("\\R", " \r\n");
+        open("auth_oauth2.signing_keys.k1 = " + Files.write(directory.resolve("k1"), text.getBytes(encoding)), "");
+
+        accepted(token());
+    }
+
     @Test
     void aliasesClaimsAndProviderKeysMayBeWrittenAsForRabbitMq4() throws Exception {
         open("""
@@ -306,6 +316,7 @@ class TokenTest extends TokenFixture {
                 "jwks_url = http://login.invalid/keys | {issuer, \"http://login.invalid\"} | JWKS_URL: http://",
                 "jwks_url = ftp://ann:clover@login.invalid | | LEVERET_OAUTH2_JWKS_URL: invalid URL",
                 "algorithms.1 = none | | invalid algorithm \"none\"",
+                "verify_aud = true | {key_config, [{algorithms, []}]} | invalid algorithm",
                 "signing_keys.k = /absent | | key 'k': cannot read /absent",
                 "https.cacertfile = /absent | | cacertfile /absent cannot be read",
                 "oauth_providers.x.https.crl_check = true | {default_oauth_provider, x} | revocation lists",
