@@ -191,6 +191,6 @@ class OAuthComparisonIT {
         both.compare("", token("exp", null), LOGIN, new Stricter("login", "A token without `exp`"));
         both.compare("", token("exp", "soon"), LOGIN, new Stricter("login", "An `exp` or `nbf` that is no number"));
         both.compare("", token("nbf", now + 1_800), LOGIN, new Stricter("login", "A token whose `nbf` is"));
-        both.compare("", token("iss", "https://other.invalid"), LOGIN, new Stricter("login", "from another `iss`"));
+        both.compare("", token("iss", "https://other.invalid"), LOGIN, new Stricter("login", "A token whose `iss` is not"));
     }
 }
