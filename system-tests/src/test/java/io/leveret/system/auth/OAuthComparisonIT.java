@@ -6,6 +6,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.system.auth.AccessComparison.Laxer;
 import io.leveret.system.auth.AccessComparison.Stricter;
 import java.time.Instant;
 import java.util.List;
@@ -175,6 +176,12 @@ class OAuthComparisonIT {
     }
 
     @Test
+    void aLargeTokenIsAcceptedOnlyHere() throws Exception {
+        String large = token("scope", "rabbitmq.read:*/*", "groups", "g".repeat(9_000));
+        both.compare("", large, List.of(Probe.vhost("/")), new Laxer("vhost /", "A token of 12 KB"));
+    }
+
+    @Test
     void invalidTokensAreRefusedAndSomeOnlyHere() throws Exception {
         long now = Instant.now().getEpochSecond();
         assertThat(both.compare("", token(), LOGIN)).containsExactly("login");
@@ -191,6 +198,7 @@ class OAuthComparisonIT {
         both.compare("", token("exp", null), LOGIN, new Stricter("login", "A token without `exp`"));
         both.compare("", token("exp", "soon"), LOGIN, new Stricter("login", "An `exp` or `nbf` that is no number"));
         both.compare("", token("nbf", now + 1_800), LOGIN, new Stricter("login", "A token whose `nbf` is"));
-        both.compare("", token("iss", "https://other.invalid"), LOGIN, new Stricter("login", "A token whose `iss` is not"));
+        both.compare(
+                "", token("iss", "https://other.invalid"), LOGIN, new Stricter("login", "A token whose `iss` is not"));
     }
 }
