@@ -21,6 +21,7 @@ public final class BrokerFiles {
     private final String conf;
     private final List<String> plugins = new ArrayList<>(List.of("rabbitmq_management"));
     private final Map<String, Set<Map<String, Object>>> definitions = new TreeMap<>();
+    private final Map<String, String> variables = new TreeMap<>(Map.of("LEVERET_BIND", "127.0.0.1"));
     private String advanced = "[].";
 
     /** @param conf the lines of rabbitmq.conf, without listeners */
@@ -38,6 +39,12 @@ public final class BrokerFiles {
     /** Plugins besides rabbitmq_management. */
     public BrokerFiles withPlugins(String... names) {
         plugins.addAll(List.of(names));
+        return this;
+    }
+
+    /** A setting of Leveret that has no key in RabbitMQ's files. */
+    public BrokerFiles withVariable(String name, String value) {
+        variables.put(name, value);
         return this;
     }
 
@@ -99,7 +106,8 @@ public final class BrokerFiles {
 
     /** Starts one node of Leveret from these files, and waits until it is usable. An admin reads them, too. */
     public Cluster startLeveret(String name, boolean hasAdmin) throws IOException, InterruptedException {
-        Map<String, String> settings = Map.of(Cluster.CONFIG_DIR, write().toString(), "LEVERET_BIND", "127.0.0.1");
+        Map<String, String> settings = new TreeMap<>(variables);
+        settings.put(Cluster.CONFIG_DIR, write().toString());
         return hasAdmin ? Cluster.start(name, 1, settings) : Cluster.startWithoutAdmin(name, 1, settings);
     }
 }

@@ -155,6 +155,39 @@ public final class Slapd implements AutoCloseable {
 
     /** Adds a user to a group, or removes it. A group must keep one member. */
     public void setMember(String group, String uid, boolean isMember) throws NamingException {
+        int operation = isMember ? DirContext.ADD_ATTRIBUTE : DirContext.REMOVE_ATTRIBUTE;
+        asRoot(root ->
+                root.modifyAttributes("cn=" + group + "," + GROUPS, operation, new BasicAttributes("member", dn(uid))));
+    }
+
+    /** Adds a user with the usual {@link #password}. */
+    public void add(String uid) throws NamingException {
+        BasicAttributes entry = new BasicAttributes("objectClass", "inetOrgPerson");
+        entry.put("cn", uid);
+        entry.put("sn", uid);
+        entry.put("userPassword", password(uid));
+        asRoot(root -> root.createSubcontext(dn(uid), entry).close());
+    }
+
+    public void setPassword(String uid, String password) throws NamingException {
+        asRoot(root -> root.modifyAttributes(
+                dn(uid), DirContext.REPLACE_ATTRIBUTE, new BasicAttributes("userPassword", password)));
+    }
+
+    /** Deletes a user's entry. Its groups still list it. */
+    public void delete(String uid) throws NamingException {
+        asRoot(root -> root.destroySubcontext(dn(uid)));
+    }
+
+    private static String dn(String uid) {
+        return "uid=" + uid + "," + PEOPLE;
+    }
+
+    private interface Update {
+        void apply(DirContext root) throws NamingException;
+    }
+
+    private void asRoot(Update update) throws NamingException {
         DirContext root = new InitialDirContext(new Hashtable<>(Map.of(
                 Context.INITIAL_CONTEXT_FACTORY,
                 "com.sun.jndi.ldap.LdapCtxFactory",
@@ -165,10 +198,7 @@ public final class Slapd implements AutoCloseable {
                 Context.SECURITY_CREDENTIALS,
                 password("root"))));
         try {
-            root.modifyAttributes(
-                    "cn=" + group + "," + GROUPS,
-                    isMember ? DirContext.ADD_ATTRIBUTE : DirContext.REMOVE_ATTRIBUTE,
-                    new BasicAttributes("member", "uid=" + uid + "," + PEOPLE));
+            update.apply(root);
         } finally {
             root.close();
         }

@@ -52,6 +52,10 @@ public final class Visitor implements AutoCloseable {
 
     /** Opens a connection that the caller closes. A refusal is an exception. */
     public Connection connect(String vhost) throws IOException, TimeoutException {
+        return connectionFactory(vhost).newConnection();
+    }
+
+    ConnectionFactory connectionFactory(String vhost) {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost(broker.host(1));
         factory.setPort(broker.amqpPort(1));
@@ -60,7 +64,7 @@ public final class Visitor implements AutoCloseable {
         factory.setVirtualHost(vhost);
         factory.setAutomaticRecoveryEnabled(false);
         factory.setHandshakeTimeout(BrokerCluster.HANDSHAKE_MILLIS);
-        return factory.newConnection();
+        return factory;
     }
 
     public boolean logsIn() throws TimeoutException {
@@ -114,7 +118,7 @@ public final class Visitor implements AutoCloseable {
         }
     }
 
-    private static int replyCode(@Nullable Throwable failure) {
+    static int replyCode(@Nullable Throwable failure) {
         Object reason = failure instanceof ShutdownSignalException signal ? signal.getReason() : null;
         if (reason instanceof AMQP.Channel.Close close) {
             return close.getReplyCode();
