@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import java.net.ConnectException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -185,7 +186,7 @@ class UpkeepTest {
         await().until(() -> !client.isOpen()
                 && leader("ha.drained").matches("[bc]")
                 && shovelNode().matches("[bc]"));
-        assertThatThrownBy(a::connect).hasStackTraceContaining("maintenance mode");
+        assertThatThrownBy(a::connect).isInstanceOf(ConnectException.class);
         assertThat(a.ask("GET", MAINTENANCE, "").path("staying").toString())
                 .contains("lonely")
                 .doesNotContain("ha.drained");

@@ -18,11 +18,8 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,12 +47,9 @@ public final class ClientServer implements AutoCloseable {
     private final ConnectionRegistry registry;
 
     private final AdmissionController admission;
-    private final AcceptLimit acceptLimit = AcceptLimit.ofProcess();
     private final List<ClientProtocol> protocols = new ArrayList<>();
-    private final List<Channel> listeners = new ArrayList<>();
-    private final Set<Integer> failedPorts = ConcurrentHashMap.newKeySet();
+    private final ClientListeners listeners = new ClientListeners();
     private int tlsPort;
-    private volatile boolean isSuspended;
 
     /** {@code ownerPrefix} is the prefix of all connection ids. It must be unique to this run of this node. */
     public ClientServer(
@@ -111,10 +105,13 @@ public final class ClientServer implements AutoCloseable {
         return registry;
     }
 
+    public ClientListeners listeners() {
+        return listeners;
+    }
+
     /** Binds the ports, and returns the last non-TLS port, or 0. Blocks, so never call it on an event loop. */
     public synchronized int start() {
         int port = 0;
-        failedPorts.clear();
         for (ClientProtocol protocol : protocols) {
             if (Networks.ALL.equals(protocol.proxies())) {
                 LOG.warn(
@@ -130,35 +127,6 @@ public final class ClientServer implements AutoCloseable {
             }
         }
         return port;
-    }
-
-    /**
-     * Closes or reopens the listening ports, without affecting connections. Blocks, so never call it on an event loop.
-     * If a port is in use, throws {@link IllegalStateException} and leaves all ports closed.
-     */
-    public synchronized void setSuspended(boolean suspend) {
-        if (suspend && !listeners.isEmpty()) {
-            closeListeners();
-            isSuspended = true;
-            LOG.warn(
-                    "{} listeners are suspended: run resume_listeners to accept connections again",
-                    protocols.stream()
-                            .map(protocol -> protocol.names().logName())
-                            .collect(Collectors.joining(" and ")));
-        } else if (!suspend && isSuspended) {
-            start();
-            isSuspended = false;
-        }
-    }
-
-    /** Whether an {@linkplain ClientProtocol#isOptional optional} protocol failed to bind this port. Thread-safe. */
-    public boolean failedToBind(int port) {
-        return failedPorts.contains(port);
-    }
-
-    /** Whether an operator has suspended the listeners. */
-    public boolean isSuspended() {
-        return isSuspended;
     }
 
     /** Returns the last port bound with TLS, or 0 before {@link #start} or if TLS is not configured. */
@@ -178,7 +146,7 @@ public final class ClientServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel socket) {
-                        acceptLimit.onAccepted(socket);
+                        listeners.acceptLimit().onAccepted(socket);
                         Networks proxies = protocol.proxies();
                         if (proxies == null) {
                             addHandlers(socket, protocol, tls);
@@ -193,17 +161,15 @@ public final class ClientServer implements AutoCloseable {
         if (!bindFuture.isSuccess()) {
             ListenException error = new ListenException(protocol.names().logName(), address, bindFuture.cause());
             if (!protocol.isOptional()) {
-                closeListeners();
+                close();
                 throw error;
             }
             LOG.warn("{}. The node runs without this port until you restart it", error.getMessage());
-            failedPorts.add(address.getPort());
             return 0;
         }
         Channel listener = bindFuture.channel();
-        listeners.add(listener);
-        acceptLimit.add(listener);
         int port = ((InetSocketAddress) listener.localAddress()).getPort();
+        listeners.add(protocol, address, bootstrap, listener);
         LOG.info("listening for {}{} on port {}", protocol.names().logName(), tls == null ? "" : " with TLS", port);
         return port;
     }
@@ -235,13 +201,9 @@ public final class ClientServer implements AutoCloseable {
     /** Stops listening. Existing connections stay open until {@link ConnectionRegistry#closeAll} is called. */
     @Override
     public synchronized void close() {
-        isSuspended = false;
-        closeListeners();
-    }
-
-    private void closeListeners() {
-        listeners.forEach(acceptLimit::remove);
-        listeners.forEach(channel -> channel.close().syncUninterruptibly());
-        listeners.clear();
+        listeners
+                .setSuspended(ClientListeners.Suspension.SHUTDOWN, true)
+                .toCompletableFuture()
+                .join();
     }
 }

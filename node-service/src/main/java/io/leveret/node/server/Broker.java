@@ -4,6 +4,8 @@ import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.broker.event.DefinitionEvents;
+import io.leveret.node.clients.ClientListeners;
+import io.leveret.node.clients.ClientListeners.Suspension;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureFlagManager;
@@ -313,7 +315,8 @@ final class Broker implements MemberCommands.OpenBroker {
         stallDetector.addListener(stallHandler);
         stallDetector.start(faultHandler);
         register(dataDir.startProbe(stallDetector, faultHandler));
-        await(new Maintenance(store, connections(), components.planner, loops.next()).start(), "the maintenance state");
+        Maintenance maintenance = new Maintenance(store, components.clients, components.planner, loops.next());
+        await(maintenance.start(), "the maintenance state");
         if (config.isWitness()) {
             LOG.info(
                     "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
@@ -417,20 +420,30 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Pauses the node while it cannot reach a majority, because the other nodes may fail over its queues. */
     private final class PauseController implements MajorityListener {
+        private volatile boolean isPaused;
+
         @Override
         public void onMajorityLost() {
+            isPaused = true;
             String reason = stallHandler.isSuspended() ? DISK_STALLED_REASON : PAUSED_REASON;
             connections().refuseNew(reason);
+            listeners().setSuspended(Suspension.PAUSE, true);
             connections().closeAll(reason);
-            pauseListener.onPauseChanged(true);
+            reportState();
             LOG.warn("{}", reason);
         }
 
         @Override
         public void onMajorityRegained() {
             LOG.info("this node has regained a majority of the cluster, and resumes service");
+            isPaused = false;
             connections().resumeAccepting();
-            pauseListener.onPauseChanged(false);
+            // Open the ports first, so that a client can connect as soon as the node is reported as running.
+            listeners().setSuspended(Suspension.PAUSE, false).whenComplete((ignored, failure) -> reportState());
+        }
+
+        private synchronized void reportState() {
+            pauseListener.onPauseChanged(isPaused);
         }
     }
 
@@ -457,6 +470,10 @@ final class Broker implements MemberCommands.OpenBroker {
         return components.clients.connections();
     }
 
+    private ClientListeners listeners() {
+        return components.clients.listeners();
+    }
+
     /** Shuts down gracefully: closes client connections, transfers queue leadership, and marks this node as down. */
     void stop() throws InterruptedException {
         if (abortSignal.isDone() || config.isSafeMode()) {
@@ -464,6 +481,7 @@ final class Broker implements MemberCommands.OpenBroker {
             return;
         }
         connections().refusePermanently(SHUTDOWN_REASON);
+        listeners().setSuspended(Suspension.SHUTDOWN, true);
         controlContext.timeline().recordStopping();
         // Use a timeout, so that an unresponsive client cannot delay the transfer of queue leadership.
         awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");

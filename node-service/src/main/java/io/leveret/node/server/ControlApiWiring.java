@@ -6,7 +6,7 @@ import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.move.MessageMoveManager;
-import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
@@ -105,7 +105,7 @@ final class ControlApiWiring {
                 components.pairManager,
                 config.shovels(),
                 config.bootstrap().vhostInitializer(),
-                new NodeListeners(clientListeners(config), otherListeners(config), components.clients),
+                new NodeListeners(config, components.clients.listeners()),
                 components.events,
                 components.timeline,
                 config.redactedVariables(),
@@ -150,18 +150,6 @@ final class ControlApiWiring {
                 : listener.getAddress().getHostAddress();
     }
 
-    private static List<ListenerView> clientListeners(NodeConfig config) {
-        return config.isWitness() || config.isSafeMode()
-                ? List.of()
-                : ClientListener.allOf(config).stream()
-                        .map(listener -> new ListenerView(
-                                config.nodeName().value(),
-                                listener.protocol(),
-                                formatAddress(listener.address()),
-                                listener.address().getPort()))
-                        .toList();
-    }
-
     private static List<ListenerView> otherListeners(NodeConfig config) {
         String node = config.nodeName().value();
         String host = config.clusterInterface();
@@ -179,17 +167,19 @@ final class ControlApiWiring {
     }
 
     /** The node's configured listeners. The client listeners can be suspended. */
-    private record NodeListeners(
-            List<ListenerView> clientListeners, List<ListenerView> otherListeners, ClientServer clients)
-            implements ControlContext.Listeners {
+    private record NodeListeners(NodeConfig config, ClientListeners clients) implements ControlContext.Listeners {
         @Override
         public List<ListenerView> openListeners() {
-            Stream<ListenerView> bound = clientListeners.stream()
-                    .filter(listener ->
-                            listener.protocol().startsWith("amqp") || !clients.failedToBind(listener.port()));
-            return isSuspended()
-                    ? otherListeners
-                    : Stream.concat(bound, otherListeners.stream()).toList();
+            // If two listeners are configured with one address, the first has bound it.
+            List<InetSocketAddress> addresses = new ArrayList<>(clients.openAddresses());
+            Stream<ListenerView> open = ClientListener.allOf(config).stream()
+                    .filter(listener -> addresses.remove(listener.address()))
+                    .map(listener -> new ListenerView(
+                            config.nodeName().value(),
+                            listener.protocol(),
+                            formatAddress(listener.address()),
+                            listener.address().getPort()));
+            return Stream.concat(open, otherListeners(config).stream()).toList();
         }
 
         @Override
@@ -198,8 +188,13 @@ final class ControlApiWiring {
         }
 
         @Override
-        public void setSuspended(boolean isSuspended) {
-            clients.setSuspended(isSuspended);
+        public CompletionStage<?> setSuspended(boolean isSuspended) {
+            return clients.setSuspended(ClientListeners.Suspension.OPERATOR, isSuspended);
+        }
+
+        @Override
+        public CompletionStage<?> whenUpdated() {
+            return clients.whenUpdated();
         }
     }
 

@@ -61,6 +61,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -202,7 +203,12 @@ class PeersTest {
     private record FixedPorts(List<ListenerView> openListeners, boolean isSuspended)
             implements ControlContext.Listeners {
         @Override
-        public void setSuspended(boolean areSuspended) {
+        public CompletionStage<?> setSuspended(boolean areSuspended) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<?> whenUpdated() {
             throw new UnsupportedOperationException();
         }
     }

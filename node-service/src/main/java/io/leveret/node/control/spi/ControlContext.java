@@ -74,10 +74,14 @@ public record ControlContext(
     public interface Listeners {
         List<ListenerView> openListeners();
 
+        /** Whether client ports are closed: by an operator, a drain or a pause, or because they cannot be bound. */
         boolean isSuspended();
 
-        /** Stops or resumes accepting AMQP connections. Existing ones stay open. Throws if a port is in use. */
-        void setSuspended(boolean isSuspended);
+        /** Stops or resumes accepting clients. Existing connections stay open. Completes like {@link #whenUpdated}. */
+        CompletionStage<?> setSuspended(boolean isSuspended);
+
+        /** Completes once the client ports are closed or open as required. Fails if a port is in use. */
+        CompletionStage<?> whenUpdated();
     }
 
     /** Sets the limits at which this node raises alarms. */

@@ -1,6 +1,8 @@
 package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.clients.ClientListeners;
+import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements maintenance mode: a draining node refuses new clients, and closes connections at a limited rate. The
+ * Implements maintenance mode: a draining node closes its client ports, and then its connections at a limited rate. The
  * placement controller moves its queue leaders away, and this class moves them back afterwards. Owned by its executor.
  */
 public final class Maintenance implements MetadataListener {
@@ -35,6 +37,7 @@ public final class Maintenance implements MetadataListener {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final MetadataStore store;
+    private final ClientListeners listeners;
     private final ConnectionRegistry connections;
     private final ClusterPlanner planner;
     private final SerialExecutor executor;
@@ -45,10 +48,10 @@ public final class Maintenance implements MetadataListener {
     /** Null unless the node is draining. */
     private @Nullable Cancellable closeTimer;
 
-    public Maintenance(
-            MetadataStore store, ConnectionRegistry connections, ClusterPlanner planner, SerialExecutor executor) {
+    public Maintenance(MetadataStore store, ClientServer clients, ClusterPlanner planner, SerialExecutor executor) {
         this.store = store;
-        this.connections = connections;
+        this.listeners = clients.listeners();
+        this.connections = clients.connections();
         this.planner = planner;
         this.executor = executor;
     }
@@ -71,7 +74,9 @@ public final class Maintenance implements MetadataListener {
     @Override
     public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload() || !delta.nodes().isEmpty()) {
-            connections.refuseForMaintenance(image.isDraining(store.localNode()) ? CLOSE_REASON : null);
+            boolean isDraining = image.isDraining(store.localNode());
+            connections.refuseForMaintenance(isDraining ? CLOSE_REASON : null);
+            listeners.setSuspended(ClientListeners.Suspension.MAINTENANCE, isDraining);
             executor.execute(() -> applyDrainState(image));
         }
     }
@@ -89,7 +94,7 @@ public final class Maintenance implements MetadataListener {
                     connections.size());
             closeNextBatch();
         } else if (!isDraining && closeTimer != null) {
-            LOG.info("this node is revived, and accepts clients");
+            LOG.info("this node is revived");
             closeTimer.cancel();
             closeTimer = null;
             closing.clear();

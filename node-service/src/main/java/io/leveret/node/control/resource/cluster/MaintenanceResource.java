@@ -78,7 +78,10 @@ public final class MaintenanceResource {
     private HandlerResponse setDraining(boolean isDraining) {
         MetadataStore store = resources.requireWritable().store();
         Await.outcome(store.propose(new ClusterCommand.SetDraining(store.localNode(), isDraining)));
-        return HandlerResponse.noContent();
+        return NodeResource.mapErrors(() -> {
+            Await.result(resources.context().listeners().whenUpdated());
+            return HandlerResponse.noContent();
+        });
     }
 
     /** Returns a route handler that runs a maintenance request on the node named in the path, forwarding if needed. */

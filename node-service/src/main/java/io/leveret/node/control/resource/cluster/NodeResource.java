@@ -165,7 +165,7 @@ public final class NodeResource {
     }
 
     private HandlerResponse setListenersSuspended(boolean isSuspended) {
-        return runAction(() -> resources.context().listeners().setSuspended(isSuspended));
+        return runAction(() -> Await.result(resources.context().listeners().setSuspended(isSuspended)));
     }
 
     private HandlerResponse rename(ControlRequest request) {
