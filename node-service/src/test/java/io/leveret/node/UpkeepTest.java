@@ -262,6 +262,30 @@ class UpkeepTest {
     }
 
     @Test
+    void aRebalanceOfOneTypeLeavesTheOtherTypeAlone() throws Exception {
+        List<String> queues = List.of("ha.typed.c1", "ha.typed.c2", "ha.typed.q1", "ha.typed.q2");
+        for (String queue : queues) {
+            String type = queue.contains(".q") ? "quorum" : "classic";
+            a.ask(
+                    "PUT",
+                    "/queues/%2F/" + queue,
+                    "{'durable':true,'node':'a','arguments':{'x-queue-type':'" + type + "'}}");
+        }
+        assertThat(a.ask("GET", "/rebalance/plan/stream?queue-pattern=typed", "").path("leaders"))
+                .isEmpty();
+        assertThat(a.send("POST", "/control/rebalance/queues/odd", "", "").statusCode())
+                .isEqualTo(400);
+
+        a.ask("POST", "/rebalance/queues/quorum?queue-pattern=typed", "");
+        await().until(() -> a.ask("GET", "/rebalance/progress", "").path("ended").asBoolean());
+        assertThat(leader("ha.typed.q1")).isNotEqualTo(leader("ha.typed.q2"));
+        assertThat(List.of(leader("ha.typed.c1"), leader("ha.typed.c2"))).containsOnly("a");
+        for (String queue : queues) {
+            a.ask("DELETE", "/queues/%2F/" + queue, "");
+        }
+    }
+
+    @Test
     void aRebalanceByLoadPartsTwoBusyQueues() throws Exception {
         b.fill("ha.busy1");
         b.fill("ha.busy2");

@@ -68,8 +68,12 @@ final class QueueOperationWaiter {
     }
 
     /** Starts a rebalance, and waits until its replicas and leaders have moved. */
-    static void rebalance(Invocation call, String query) {
-        call.call("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null);
+    static void rebalance(Invocation call, String selection) {
+        Response started = call.request("POST", "/rebalance/queues" + selection, null);
+        if (started.isMissing() && selection.startsWith("/")) {
+            throw RebalanceRequests.unsupportedType(call);
+        }
+        ControlClient.requireOk(started);
         long startNanos = System.nanoTime();
         while (true) {
             Response response = Await.retry(

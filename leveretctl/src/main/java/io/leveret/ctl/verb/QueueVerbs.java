@@ -9,6 +9,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.QueueType;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -49,7 +50,7 @@ final class QueueVerbs {
                                 Group.REPLICATION,
                                 "Rebalances queue replicas and leaders across the nodes",
                                 QueueVerbs::rebalance)
-                        .withArguments("[all]", 0, 1)
+                        .withArguments("[all | classic | quorum]", 0, 1)
                         .withOptions(
                                 Option.withValue(
                                         "--by",
@@ -145,9 +146,7 @@ final class QueueVerbs {
             return;
         }
         call.printInfo(call.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
-        if (!call.args().isEmpty() && !call.arg(0).equals("all")) {
-            call.printInfo("The type '" + call.arg(0) + "' has no effect: select queues with --queue-pattern");
-        }
+
         String query = Stream.of("by", "vhost-pattern", "queue-pattern")
                 .filter(call::has)
                 .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
@@ -155,11 +154,24 @@ final class QueueVerbs {
         if (call.has("leaders-only")) {
             query += (query.isEmpty() ? "" : "&") + "leaders-only=true";
         }
+        String selection = typeSegment(call) + (query.isEmpty() ? "" : "?" + query);
         if (call.has("dry-run")) {
-            RebalanceRequests.preview(call, query);
+            RebalanceRequests.preview(call, selection);
         } else {
-            QueueOperationWaiter.rebalance(call, query);
+            QueueOperationWaiter.rebalance(call, selection);
         }
+    }
+
+    /** Returns the queue type as a path segment. An older node would ignore a query parameter, and move all queues. */
+    private static String typeSegment(Invocation call) {
+        String keyword = call.args().isEmpty() ? "all" : call.arg(0);
+        if (Stream.of(QueueType.values()).anyMatch(type -> type.hasKeyword(keyword))) {
+            return "/" + keyword;
+        }
+        if (!keyword.equals("all")) {
+            call.warn("'" + keyword + "' is neither classic nor quorum, so this applies to queues of all types");
+        }
+        return "";
     }
 
     private static void delete(Invocation call) {

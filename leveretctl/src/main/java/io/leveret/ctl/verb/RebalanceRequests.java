@@ -10,9 +10,10 @@ import tools.jackson.databind.JsonNode;
 final class RebalanceRequests {
     private RebalanceRequests() {}
 
-    static void preview(Invocation call, String query) {
-        JsonNode plan = call.request("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
-                .bodyOrThrow(unsupportedOption(call, "--dry-run"));
+    /** @param selection the rest of the request target: a queue type, a query, both or neither */
+    static void preview(Invocation call, String selection) {
+        JsonNode plan = call.request("GET", "/rebalance/plan" + selection, null)
+.bodyOrThrow(selection.startsWith("/") ? unsupportedType(call) : unsupportedOption(call, "--dry-run"));
         List<String> lines = new ArrayList<>();
         plan.path("replicas").forEach(moves -> lines.add(describeMoves(moves, "replica")));
         plan.path("leaders").forEach(moves -> lines.add(describeMoves(moves, "leader")));
@@ -39,6 +40,13 @@ final class RebalanceRequests {
         int count = result.path("cancelled").asInt();
         call.printResult(
                 count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
+    }
+
+    static CtlException unsupportedType(Invocation call) {
+        return CtlException.error(
+                CtlException.UNAVAILABLE,
+                call.node() + " runs a release that cannot rebalance by queue type."
+                        + " Upgrade it, or run 'rebalance all' with --queue-pattern");
     }
 
     private static CtlException unsupportedOption(Invocation call, String option) {

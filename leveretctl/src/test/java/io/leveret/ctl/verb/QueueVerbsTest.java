@@ -117,6 +117,15 @@ class QueueVerbsTest extends CtlTest {
     }
 
     @Test
+    void aRebalanceOfOneTypeIsNotWidenedOnAnOlderNode() {
+        answers.put("POST /rebalance/queues", "204");
+        answers.put("GET /rebalance/progress", "200 {\"planned\":0,\"moved\":0,\"ended\":true}");
+        assertThat(run("rebalance", "quorum").err()).contains("cannot rebalance by queue type");
+        answers.put("POST /rebalance/queues/quorum?leaders-only=true", "204");
+        assertThat(run("rebalance", "quorum", "--leaders-only").status()).isZero();
+    }
+
+    @Test
     void aRebalanceIsAwaitedAndChecked() {
         String progress = "GET /rebalance/progress";
         answers.put("POST /rebalance/queues", "204");

@@ -197,6 +197,11 @@ public final class ClusterImage {
         return tasks;
     }
 
+    /** Whether listeners must be notified of this image. A delta does not record changes of addresses and tasks. */
+    public boolean differsObservably(ClusterImage before, ClusterDelta delta) {
+        return !delta.equals(ClusterDelta.NONE) || !addresses.equals(before.addresses) || !tasks.equals(before.tasks);
+    }
+
     /** Returns the cluster generation, which increases whenever force_boot starts a node without a majority. */
     public int generation() {
         return generation;

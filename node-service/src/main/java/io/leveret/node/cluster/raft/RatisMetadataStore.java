@@ -280,9 +280,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (!before.equals(next.definitions()) || image.generation() != next.generation()) {
                 definitionsVersion = entry;
             }
-            boolean hasChanged =
-                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
-            if (hasChanged) {
+            if (next.differsObservably(image, delta)) {
                 publishImage(delta, next);
             } else {
                 image = next;

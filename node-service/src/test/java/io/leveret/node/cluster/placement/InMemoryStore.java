@@ -45,8 +45,11 @@ final class InMemoryStore implements MetadataStore {
 
     /** Applies a command as if another node had proposed it. */
     Outcome apply(ClusterCommand command) {
+        ClusterImage before = scene.image;
         Outcome outcome = scene.apply(command);
-        listeners.forEach(each -> each.onMetadataChanged(scene.delta, scene.image));
+        if (scene.image.differsObservably(before, scene.delta)) {
+            changed();
+        }
         return outcome;
     }
 

@@ -7,8 +7,11 @@ import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.control.SyncRequest;
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -31,8 +34,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes that drain and revive nodes, and rebalance queue replicas and leaders. */
@@ -41,6 +46,7 @@ public final class MaintenanceResource {
     private static final String LOCAL_PATH = "/node/maintenance";
     private static final String SYNC = "sync";
     private static final String LEADERS_ONLY = "leaders-only";
+    private static final Predicate<QueueType> ANY_TYPE = type -> true;
 
     private final ResourceContext resources;
 
@@ -59,10 +65,16 @@ public final class MaintenanceResource {
                 .add(
                         "GET",
                         "rebalance/queues",
-                        request -> HandlerResponse.ok(rebalancePlan(request).leaders()))
-                .add("GET", "rebalance/plan", request -> HandlerResponse.ok(rebalancePlan(request)))
+                        request -> HandlerResponse.ok(
+                                rebalancePlan(request, ANY_TYPE).leaders()))
+                .add("GET", "rebalance/plan", request -> HandlerResponse.ok(rebalancePlan(request, ANY_TYPE)))
+                .add(
+                        "GET",
+                        "rebalance/plan/{type}",
+                        request -> HandlerResponse.ok(rebalancePlan(request, ofType(request))))
                 .add("GET", "rebalance/progress", request -> rebalanceProgress())
-                .add("POST", "rebalance/queues", this::rebalance)
+                .add("POST", "rebalance/queues", request -> rebalance(request, ANY_TYPE))
+                .add("POST", "rebalance/queues/{type}", request -> rebalance(request, ofType(request)))
                 .add("DELETE", "rebalance/queues", request -> cancelRebalance());
     }
 
@@ -131,16 +143,17 @@ public final class MaintenanceResource {
         return HandlerResponse.ok(progress);
     }
 
-    private RebalancePlan rebalancePlan(ControlRequest request) {
-        ToLongFunction<QueueName> weights = weights(request);
+    private RebalancePlan rebalancePlan(ControlRequest request, Predicate<QueueType> types) {
+        ToLongFunction<QueueName> weights = weights(request, types);
         return resources
                 .context()
                 .planner()
                 .rebalancePlan(resources.cluster().image(), weights, !request.flag(LEADERS_ONLY));
     }
 
-    private HandlerResponse rebalance(ControlRequest request) {
-        Await.result(resources.requireWritable().planner().rebalance(weights(request), !request.flag(LEADERS_ONLY)));
+    private HandlerResponse rebalance(ControlRequest request, Predicate<QueueType> types) {
+        Await.result(
+                resources.requireWritable().planner().rebalance(weights(request, types), !request.flag(LEADERS_ONLY)));
         return HandlerResponse.noContent();
     }
 
@@ -149,7 +162,15 @@ public final class MaintenanceResource {
                 "cancelled", Await.result(resources.requireWritable().planner().cancelRebalance())));
     }
 
-    private ToLongFunction<QueueName> weights(ControlRequest request) {
+    private static Predicate<QueueType> ofType(ControlRequest request) {
+        String keyword = request.pathParam("type");
+        if (Stream.of(QueueType.values()).noneMatch(type -> type.hasKeyword(keyword))) {
+            throw ControlApiException.badRequest(Values.invalid("queue type", keyword, "classic, quorum or stream"));
+        }
+        return type -> type.hasKeyword(keyword);
+    }
+
+    private ToLongFunction<QueueName> weights(ControlRequest request, Predicate<QueueType> types) {
         BoundedPattern vhosts = pattern(request, "vhost-pattern");
         BoundedPattern queues = pattern(request, "queue-pattern");
         String mode = request.query().getOrDefault("by", "number");
@@ -160,6 +181,11 @@ public final class MaintenanceResource {
             default -> throw ControlApiException.badRequest(Values.invalid("rebalance mode", mode, "number or load"));
         }
         weights.keySet().removeIf(queue -> !vhosts.isIn(queue.vhost().value()) || !queues.isIn(queue.value()));
+        DefinitionsImage definitions = resources.store().image();
+        weights.keySet().removeIf(name -> {
+            QueueDefinition queue = definitions.queue(name);
+            return queue == null || !types.test(queue.type());
+        });
         return queue -> weights.getOrDefault(queue, 0L);
     }
 
