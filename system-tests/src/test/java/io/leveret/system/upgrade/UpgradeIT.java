@@ -37,8 +37,14 @@ class UpgradeIT {
     private static final List<String> ZONES = List.of("a", "b", "c");
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
-    private static final List<String> FLAGS_AFTER_1_1 =
-            List.of("queue_usage", "routing_lease", "shared_bodies", "transient_exchanges", "zone_aware_eviction");
+    private static final List<String> FLAGS_AFTER_1_1 = List.of(
+            "local_shovels",
+            "queue_usage",
+            "routing_lease",
+            "shared_bodies",
+            "transient_exchanges",
+            "vhost_protection",
+            "zone_aware_eviction");
     private static final List<String> FLAGS_AFTER_1_0 = concat(
             FLAGS_AFTER_1_1,
             "early_failover",

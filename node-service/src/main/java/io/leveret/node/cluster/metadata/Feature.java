@@ -52,7 +52,13 @@ public enum Feature {
     QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted"),
 
     /** An older node closes the inter-node link if a frame refers to a message body that was sent earlier. */
-    SHARED_BODIES("Send a body that is routed to many queues once on each link");
+    SHARED_BODIES("Send a body that is routed to many queues once on each link"),
+
+    /** An older node deletes a protected vhost, and drops the protection when it stores the vhost's settings. */
+    VHOST_PROTECTION("Protect vhosts from deletion"),
+
+    /** An older node considers such a shovel invalid, and so never starts it if it is that node's turn. */
+    LOCAL_SHOVELS("Accept shovels with the protocol local or a consumer name");
 
     private final String description;
 
