@@ -40,6 +40,7 @@ class UpgradeIT {
     private static final List<String> FLAGS_AFTER_1_1 = List.of(
             "local_shovels",
             "queue_usage",
+            "quorum_members",
             "routing_lease",
             "shared_bodies",
             "transient_exchanges",

@@ -58,7 +58,10 @@ public enum Feature {
     VHOST_PROTECTION("Protect vhosts from deletion"),
 
     /** An older node considers such a shovel invalid, and so never starts it if it is that node's turn. */
-    LOCAL_SHOVELS("Accept shovels with the protocol local or a consumer name");
+    LOCAL_SHOVELS("Accept shovels with the protocol local or a consumer name"),
+
+    /** An older node cannot apply {@link ClusterCommand.ChangeMember}, or read a resized quorum queue in a snapshot. */
+    QUORUM_MEMBERS("Add and remove the members of a quorum queue");
 
     private final String description;
 
