@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import java.net.ConnectException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +15,7 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.NodeServer;
 import io.leveret.testing.FreePorts;
+import java.net.ConnectException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -271,17 +271,51 @@ class UpkeepTest {
                     "/queues/%2F/" + queue,
                     "{'durable':true,'node':'a','arguments':{'x-queue-type':'" + type + "'}}");
         }
-        assertThat(a.ask("GET", "/rebalance/plan/stream?queue-pattern=typed", "").path("leaders"))
+        assertThat(a.ask("GET", "/rebalance/plan/stream?queue-pattern=typed", "")
+                        .path("leaders"))
                 .isEmpty();
         assertThat(a.send("POST", "/control/rebalance/queues/odd", "", "").statusCode())
                 .isEqualTo(400);
 
         a.ask("POST", "/rebalance/queues/quorum?queue-pattern=typed", "");
-        await().until(() -> a.ask("GET", "/rebalance/progress", "").path("ended").asBoolean());
+        await().until(() ->
+                a.ask("GET", "/rebalance/progress", "").path("ended").asBoolean());
         assertThat(leader("ha.typed.q1")).isNotEqualTo(leader("ha.typed.q2"));
         assertThat(List.of(leader("ha.typed.c1"), leader("ha.typed.c2"))).containsOnly("a");
         for (String queue : queues) {
             a.ask("DELETE", "/queues/%2F/" + queue, "");
+        }
+    }
+
+    @Test
+    void aQuorumQueueMovesToAnotherNodeByGrowingAndShrinking() throws Exception {
+        String members = "/queues/%2F/ledger/members/";
+        Map<String, Object> arguments = Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", 1);
+        try (Connection connection = a.connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("ledger", true, false, false, arguments);
+            channel.confirmSelect();
+            for (int i = 0; i < MESSAGES; i++) {
+                if (i == MESSAGES / 2) {
+                    assertThat(b.ask("PUT", members + "c", "").path("size").asInt())
+                            .isEqualTo(2);
+                }
+                channel.basicPublish("", "ledger", null, new byte[i]);
+            }
+            channel.waitForConfirmsOrDie();
+
+            await().until(() ->
+                    b.send("DELETE", "/control" + members + "a", "", "").statusCode() == 200);
+            assertThat(b.ask("GET", "/queues/%2F/ledger", "").path("members").toString())
+                    .isEqualTo("[\"c\"]");
+            channel.basicPublish("", "ledger", null, new byte[0]);
+            channel.waitForConfirmsOrDie();
+            assertThat(channel.queueDeclare("ledger", true, false, false, arguments)
+                            .getMessageCount())
+                    .isEqualTo(MESSAGES + 1);
+            assertThat(b.send("DELETE", "/control" + members + "c", "", "").statusCode())
+                    .isEqualTo(409);
+            channel.queueDelete("ledger");
         }
     }
 

@@ -35,7 +35,7 @@ class QuorumApi {
                 replication.replicas().stream().map(ReplicaView::asQuorumMember).toList());
     }
 
-    /** Rejects manual placement of replicas. Uses 400, because clients would interpret 404 as "nothing to do". */
+    /** Rejects changes of members. Uses 400, because clients would interpret 404 as "nothing to do". */
     @PostMapping({"/queues/quorum/{vhost}/{name}/replicas/add", "/queues/quorum/replicas/on/{node}/grow"})
     void add() {
         throw manualPlacementError();
@@ -48,6 +48,6 @@ class QuorumApi {
 
     private static ApiException manualPlacementError() {
         return ApiException.badRequest(
-                "the cluster places the members of a quorum queue itself. To empty a node, run forget_cluster_node; to move its leaders, drain it");
+                "only the CLI changes the members of a quorum queue: run rabbitmq-queues add_member, delete_member, grow or shrink");
     }
 }

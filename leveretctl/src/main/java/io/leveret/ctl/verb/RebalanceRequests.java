@@ -13,7 +13,7 @@ final class RebalanceRequests {
     /** @param selection the rest of the request target: a queue type, a query, both or neither */
     static void preview(Invocation call, String selection) {
         JsonNode plan = call.request("GET", "/rebalance/plan" + selection, null)
-.bodyOrThrow(selection.startsWith("/") ? unsupportedType(call) : unsupportedOption(call, "--dry-run"));
+                .bodyOrThrow(selection.startsWith("/") ? unsupportedType(call) : unsupportedOption(call, "--dry-run"));
         List<String> lines = new ArrayList<>();
         plan.path("replicas").forEach(moves -> lines.add(describeMoves(moves, "replica")));
         plan.path("leaders").forEach(moves -> lines.add(describeMoves(moves, "leader")));
@@ -45,8 +45,8 @@ final class RebalanceRequests {
     static CtlException unsupportedType(Invocation call) {
         return CtlException.error(
                 CtlException.UNAVAILABLE,
-                call.node() + " runs a release that cannot rebalance by queue type."
-                        + " Upgrade it, or run 'rebalance all' with --queue-pattern");
+                "a rebalance by queue type needs Leveret 1.2.0 or later on " + call.node()
+                        + ". Upgrade it, or run 'rebalance all' with --queue-pattern");
     }
 
     private static CtlException unsupportedOption(Invocation call, String option) {

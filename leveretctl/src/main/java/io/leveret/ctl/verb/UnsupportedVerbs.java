@@ -12,8 +12,7 @@ import java.util.List;
  */
 final class UnsupportedVerbs {
     private static final String ERLANG_REASON = "Leveret runs on Java, not on Erlang";
-    private static final String MEMBERS_REASON =
-            "The cluster places the replicas of a queue itself. Set a policy with ha-mode, or use 'drain' or 'rebalance'";
+
     private static final String SECRETS_REASON = "Leveret does not read encrypted Erlang terms."
             + " Put the secret into a file, and name that in a variable such as" + " RABBITMQ_DEFAULT_PASS_FILE";
 
@@ -23,7 +22,6 @@ final class UnsupportedVerbs {
         List<Verb> verbs = new ArrayList<>();
         add(verbs, ERLANG_REASON, "exec", "remote_shell");
         add(verbs, SECRETS_REASON, "encode", "decode");
-        add(verbs, MEMBERS_REASON, "add_member", "delete_member", "grow", "shrink");
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
         add(verbs, "Leveret has no streams", "stream_status", "coordinator_status");
         add(verbs, "Leveret has no Khepri. Use 'force_boot'", "force_standalone_khepri_boot");

@@ -35,6 +35,7 @@ public final class Verbs {
                     PolicyVerbs.all(),
                     ProcessVerbs.all(),
                     QueueVerbs.all(),
+                    QuorumMemberVerbs.all(),
                     QuorumVerbs.all(),
                     SafetyVerbs.all(),
                     TimelineVerbs.all(),

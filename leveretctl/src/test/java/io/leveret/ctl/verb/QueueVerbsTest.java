@@ -120,7 +120,7 @@ class QueueVerbsTest extends CtlTest {
     void aRebalanceOfOneTypeIsNotWidenedOnAnOlderNode() {
         answers.put("POST /rebalance/queues", "204");
         answers.put("GET /rebalance/progress", "200 {\"planned\":0,\"moved\":0,\"ended\":true}");
-        assertThat(run("rebalance", "quorum").err()).contains("cannot rebalance by queue type");
+        assertThat(run("rebalance", "quorum").err()).contains("needs Leveret 1.2.0");
         answers.put("POST /rebalance/queues/quorum?leaders-only=true", "204");
         assertThat(run("rebalance", "quorum", "--leaders-only").status()).isZero();
     }

@@ -73,7 +73,7 @@ class ToolVerbsTest extends CtlTest {
     void whatCannotBeDoneIsRefusedWithAReason() {
         assertThat(run("exec", "--option", "1+1"))
                 .isEqualTo(new Run(69, "", "Error:\nLeveret runs on Java, not on Erlang\n"));
-        assertThat(run("shrink", NODE).err()).contains("'drain'");
+        assertThat(run("schema_info").err()).contains("'export_definitions'");
     }
 
     @Test

@@ -45,6 +45,7 @@ import io.leveret.node.control.resource.cluster.MemberResource;
 import io.leveret.node.control.resource.cluster.MetricHistoryResource;
 import io.leveret.node.control.resource.cluster.MirrorSyncResource;
 import io.leveret.node.control.resource.cluster.NodeResource;
+import io.leveret.node.control.resource.cluster.QuorumMemberResource;
 import io.leveret.node.control.resource.cluster.ResetResource;
 import io.leveret.node.control.resource.cluster.SafetyResource;
 import io.leveret.node.control.resource.cluster.TimelineResource;
@@ -109,6 +110,7 @@ public final class ControlApi {
         new MoveResource(resources).addTo(routes);
         new TailResource(resources).addTo(routes);
         new LeaderResource(resources).addTo(routes);
+        new QuorumMemberResource(resources).addTo(routes);
         new ResetResource(resources).addTo(routes);
         new VhostResource(resources).addTo(routes);
         new AuthenticationResource(resources).addTo(routes);

@@ -289,6 +289,8 @@ class RightsMatrixTest {
         Set<String> known = rows().stream().map(Row::route).collect(Collectors.toCollection(HashSet::new));
         known.add("POST queues/{vhost}/{queue}/actions"); // for administrators
         known.add("PUT queues/{vhost}/{queue}/leader"); // for administrators
+        known.add("PUT queues/{vhost}/{queue}/members/{node}"); // for the CLI
+        known.add("DELETE queues/{vhost}/{queue}/members/{node}"); // for the CLI
         known.add("POST mirror-sync"); // for administrators
         withoutAmqp().forEach(row -> known.add(row.route()));
         assertThat(ControlRoutes.names())

@@ -79,7 +79,12 @@ public record MirroringPolicy(
         int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
                 : DEFAULT_QUORUM_REPLICAS;
-        return new MirroringPolicy(HaMode.EXACTLY, count, List.of(), true, 0, false, false, Majority.of(count), true);
+        return ofQuorumQueue(count, Majority.of(count));
+    }
+
+    /** Returns the settings of a quorum queue with {@code count} replicas. */
+    public static MirroringPolicy ofQuorumQueue(int count, int minInSync) {
+        return new MirroringPolicy(HaMode.EXACTLY, count, List.of(), true, 0, false, false, minInSync, true);
     }
 
     /** Returns whether the policy requests more than one replica, regardless of the cluster's size. */

@@ -53,6 +53,7 @@ public final class DefinitionsImage {
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues;
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues;
     final TreePMap<QueueName, QueueOwner> owners;
+    final TreePMap<QueueName, QuorumGroup> quorumGroups;
     final TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource;
     final TreePMap<Target, TreePSet<BindingDefinition>> byDestination;
 
@@ -71,6 +72,7 @@ public final class DefinitionsImage {
         this.queues = edit.queues;
         this.internalQueues = edit.internalQueues;
         this.owners = edit.owners;
+        this.quorumGroups = edit.quorumGroups;
         this.bySource = edit.bySource;
         this.byDestination = edit.byDestination;
     }
@@ -229,6 +231,19 @@ public final class DefinitionsImage {
 
     public SortedMap<QueueName, QueueOwner> owners() {
         return owners;
+    }
+
+    /** Returns the size that an operator has given a quorum queue, or null if it has its declared size. */
+    public @Nullable QuorumGroup quorumGroup(QueueName name) {
+        return quorumGroups.get(name);
+    }
+
+    /** Resizes an existing quorum queue. Listeners see this as a policy change, because it has the same effects. */
+    public DefinitionChange.AppliedChange withQuorumGroup(QueueName name, QuorumGroup group) {
+        ImageEdit edit = new ImageEdit(this);
+        edit.quorumGroups = quorumGroups.plus(name, group);
+        edit.policiesChanged.add(name.vhost());
+        return new DefinitionChange.AppliedChange(edit.image(), Outcome.UPDATED, edit.delta());
     }
 
     /** Returns the bindings whose source is this exchange, excluding the implicit ones of the default exchange. */

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -20,10 +21,13 @@ import org.pcollections.TreePMap;
 public final class ImageCodec {
     private static final int VERSION = 1;
 
+    /** Version 1 followed by the quorum groups. Written only if there are any, so that older releases can read it. */
+    private static final int VERSION_WITH_GROUPS = 2;
+
     private ImageCodec() {}
 
     public static void write(RecordWriter out, DefinitionsImage image) {
-        out.putByte(VERSION);
+        out.putByte(image.quorumGroups.isEmpty() ? VERSION : VERSION_WITH_GROUPS);
         out.putList(image.vhosts.values(), DefinitionCodec::write);
         out.putList(image.users.values(), DefinitionCodec::write);
         out.putList(image.userLimits.entrySet(), (writer, entry) -> {
@@ -48,6 +52,14 @@ public final class ImageCodec {
             DefinitionCodec.write(writer, image.owners.get(queue.name()));
         });
         out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
+        if (!image.quorumGroups.isEmpty()) {
+            out.putList(image.quorumGroups.entrySet(), (writer, entry) -> {
+                writer.putText(entry.getKey().vhost().value());
+                writer.putText(entry.getKey().value());
+                writer.putVarint(entry.getValue().size());
+                writer.putVarint(entry.getValue().minInSync());
+            });
+        }
     }
 
     /** Reads all definitions, or throws {@link CodecException} if the bytes are invalid. */
@@ -61,15 +73,23 @@ public final class ImageCodec {
     }
 
     private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
-        in.expectVersion("definitions of version", VERSION);
+        int version = in.getByte();
+        if (version != VERSION && version != VERSION_WITH_GROUPS) {
+            throw CodecException.unknown("definitions of version", version);
+        }
         try {
-            return readFields(in, readParam);
+            ImageEdit edit = readFields(in, readParam);
+            for (int remaining = version == VERSION ? 0 : in.getCount(); remaining > 0; remaining--) {
+                edit.quorumGroups = edit.quorumGroups.plus(
+                        QueueName.of(in.getText(), in.getText()), new QuorumGroup(in.getInt(), in.getInt()));
+            }
+            return edit.image();
         } catch (IllegalArgumentException e) {
             throw new CodecException("invalid value in a definition", e);
         }
     }
 
-    private static DefinitionsImage readFields(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
+    private static ImageEdit readFields(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
         ImageEdit edit = new ImageEdit();
         readEach(in, DefinitionCodec::readVhost, vhost -> edit.vhosts = edit.vhosts.plus(vhost.name(), vhost));
         readEach(in, DefinitionCodec::readUser, user -> edit.users = edit.users.plus(user.name(), user));
@@ -111,7 +131,7 @@ public final class ImageCodec {
                         DefinitionCodec.readQueue(reader), DefinitionCodec.readOwner(reader)),
                 queue -> edit.addQueue(queue.queue(), queue.owner()));
         readEach(in, DefinitionCodec::readBinding, edit::addBinding);
-        return edit.image();
+        return edit;
     }
 
     private static <K, T> void writeByVhost(

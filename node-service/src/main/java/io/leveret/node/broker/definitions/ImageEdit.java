@@ -48,6 +48,7 @@ final class ImageEdit {
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues = TreePMap.empty();
     TreePMap<QueueName, QueueOwner> owners = TreePMap.empty();
+    TreePMap<QueueName, QuorumGroup> quorumGroups = TreePMap.empty();
     TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource = TreePMap.empty();
     TreePMap<Target, TreePSet<BindingDefinition>> byDestination = TreePMap.empty();
 
@@ -84,6 +85,7 @@ final class ImageEdit {
         queues = base.queues;
         internalQueues = base.internalQueues;
         owners = base.owners;
+        quorumGroups = base.quorumGroups;
         bySource = base.bySource;
         byDestination = base.byDestination;
     }
@@ -243,6 +245,7 @@ final class ImageEdit {
         queues = minus(queues, name.vhost(), name.value());
         internalQueues = minus(internalQueues, name.vhost(), name.value());
         owners = owners.minus(name);
+        quorumGroups = quorumGroups.minus(name);
         queuesDeleted.add(queue);
         bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);
         return true;

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,8 +84,15 @@ public final class PolicyMatcher {
         }
         PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
         return after.allQueues(vhost).values().stream()
-                .filter(queue -> !matcher.matchingPolicies(queue).isEmpty())
+                .filter(queue -> !matcher.matchingPolicies(queue).isEmpty()
+                        || !Objects.equals(before.quorumGroup(queue.name()), after.quorumGroup(queue.name())))
                 .toList();
+    }
+
+    /** Like {@link #forQueue(QueueDefinition)}, but with a quorum queue's current size instead of its declared one. */
+    public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
+        QuorumGroup group = image.quorumGroup(queue.name());
+        return group == null ? forQueue(queue) : group.applyTo(forQueue(queue));
     }
 
     /** Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues. */

@@ -42,7 +42,7 @@ public final class PolicyMatcherCache {
 
     /** Returns the effective policy of a queue under the given definitions. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
-        return matcher(image, queue.name().vhost()).forQueue(queue);
+        return matcher(image, queue.name().vhost()).forQueue(image, queue);
     }
 
     /** Returns a queue's mirroring policy, or null if the queue is not mirrored or does not exist. */

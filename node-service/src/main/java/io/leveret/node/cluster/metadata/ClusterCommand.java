@@ -132,6 +132,12 @@ public sealed interface ClusterCommand {
         public record Step(long incarnation, NodeName node, long version, boolean isForced) {}
     }
 
+    /**
+     * Adds or removes a quorum queue's replica on a node, and resizes the queue so that placement does not undo this.
+     * Requires {@link Feature#QUORUM_MEMBERS}.
+     */
+    record ChangeMember(long incarnation, NodeName node, boolean isAdded) implements ClusterCommand {}
+
     /** Deletes queues by incarnation, so that a queue redeclared under the same name is not affected. */
     record Delete(List<Long> incarnations) implements ClusterCommand {}
 

@@ -161,7 +161,7 @@ public final class ClusterEdit {
         // Version 1 of the metadata format had no quorum queues, and ignored x-queue-type.
         return (isV1Command && queue.type().replicatesByMajority()
                         ? matcher.forQueue(name.value())
-                        : matcher.forQueue(queue))
+                        : matcher.forQueue(definitions, queue))
                 .mirroring();
     }
 

@@ -384,6 +384,15 @@ public final class CommandCodec {
                 in -> new RemoveReplica(in.getList(reader -> new RemoveReplica.Step(
                         reader.getVarint(), readNode(reader), reader.getVarint(), reader.getFlag()))));
         register(
+                31,
+                ClusterCommand.ChangeMember.class,
+                (out, c) -> {
+                    out.putVarint(c.incarnation());
+                    out.putText(c.node().value());
+                    out.putFlag(c.isAdded());
+                },
+                in -> new ClusterCommand.ChangeMember(in.getVarint(), readNode(in), in.getFlag()));
+        register(
                 27,
                 Delete.class,
                 (out, c) -> out.putList(c.incarnations(), RecordWriter::putVarint),

@@ -74,6 +74,7 @@ final class CommandRules {
             rule(Rebuild.class, CommandRules::rebuild),
             rule(AddReplica.class, CommandRules::addReplica),
             rule(RemoveReplica.class, CommandRules::removeReplica),
+            rule(ClusterCommand.ChangeMember.class, QuorumGroupRules::changeMember),
             rule(Delete.class, CommandRules::delete),
             rule(Expire.class, CommandRules::expire),
             rule(ForceLeader.class, CommandRules::forceLeader),
@@ -182,7 +183,7 @@ final class CommandRules {
     }
 
     private static Outcome join(ClusterEdit edit, Join command) {
-        return applySteps(
+        Outcome outcome = applySteps(
                 edit,
                 command.steps(),
                 Join.Step::incarnation,
@@ -201,6 +202,10 @@ final class CommandRules {
                             && !replica.isAbandoned();
                 },
                 (placement, step) -> placement.join(step.node()));
+        if (!outcome.isRefused()) {
+            command.steps().forEach(step -> QuorumGroupRules.onJoined(edit, step.incarnation()));
+        }
+        return outcome;
     }
 
     private static Outcome shrink(ClusterEdit edit, Shrink command) {

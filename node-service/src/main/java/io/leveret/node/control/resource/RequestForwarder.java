@@ -27,8 +27,8 @@ public final class RequestForwarder {
     }
 
     /** Returns the member with this name, and rejects the request if it is unknown or down. */
-    public NodeName requireLiveNode(String name) {
-        NodeName node = image.nodes().keySet().stream()
+    public NodeName requireNode(String name) {
+        return image.nodes().keySet().stream()
                 .filter(member -> member.value().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new ControlApiException(
@@ -36,6 +36,11 @@ public final class RequestForwarder {
                         "not_found",
                         "node '" + name + "' not found in the cluster. Its nodes are "
                                 + image.nodes().keySet()));
+    }
+
+    /** Like {@link #requireNode}, but also rejects a node that is down. */
+    public NodeName requireLiveNode(String name) {
+        NodeName node = requireNode(name);
         if (!image.isLive(node)) {
             throw ControlApiException.badRequest(node + " is down. Start it first");
         }

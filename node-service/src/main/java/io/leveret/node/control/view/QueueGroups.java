@@ -9,6 +9,7 @@ import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.broker.definitions.QuorumGroup;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -33,6 +34,7 @@ public final class QueueGroups {
             Flags flags,
             @Nullable String policy,
             @Nullable String operatorPolicy,
+            @Nullable QuorumGroup quorumGroup,
             @Nullable Shape placementShape,
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
@@ -83,6 +85,7 @@ public final class QueueGroups {
                         Flags.of(queue),
                         policy.policy(),
                         policy.operatorPolicy(),
+                        image.definitions().quorumGroup(queue.name()),
                         placement == null ? null : Shape.of(placement),
                         progress.getOrDefault(queue.name(), Map.of()),
                         views.faults(queue.name()));

@@ -1,0 +1,80 @@
+package io.leveret.node.control.resource.cluster;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.RequestForwarder;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.resource.broker.QueueResource;
+import io.leveret.node.control.spi.ControlContext;
+import java.util.Comparator;
+import java.util.Map;
+
+/** Adds and removes the members of a quorum queue. Responds with 409 if the queue's state does not allow the change. */
+public final class QuorumMemberResource {
+    private static final String PATH = "queues/{vhost}/{queue}/members/{node}";
+    private static final long POLL_MILLIS = 20;
+    private static final int MAX_POLLS = 500;
+
+    private final ResourceContext resources;
+
+    public QuorumMemberResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.addForOperator("PUT", PATH, request -> change(request, true))
+                .addForOperator("DELETE", PATH, request -> change(request, false));
+    }
+
+    private HandlerResponse change(ControlRequest request, boolean isAdded) {
+        QueueName name = QueueResource.name(request);
+        ControlContext context = resources.requireWritable();
+        resources.requireFeature(Feature.QUORUM_MEMBERS);
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        QueuePlacement queue = forwarder.requireQueue(name);
+        NodeName node = forwarder.requireNode(request.pathParam("node"));
+        QueueDefinition definition = forwarder.image().definitions().queue(name);
+        if (!isAdded
+                && queue.isLedBy(node)
+                && definition != null
+                && definition.type().replicatesByMajority()) {
+            handOver(context, forwarder.image(), queue);
+        }
+        Outcome outcome = Await.result(
+                context.store().propose(new ClusterCommand.ChangeMember(queue.incarnation(), node, isAdded)));
+        if (outcome.isRefused()) {
+            throw new ControlApiException(
+                    409, "conflict", outcome.requireRefusal().reason());
+        }
+        QueuePlacement updated = context.store().cluster().placement(queue.incarnation());
+        return HandlerResponse.ok(
+                Map.of("size", updated == null ? 0 : updated.replicas().size()));
+    }
+
+    /** Moves the leader to the in-sync member that leads the fewest queues, if any, and awaits its takeover. */
+    private static void handOver(ControlContext context, ClusterImage image, QueuePlacement queue) {
+        queue.inSync().stream()
+                .filter(node -> !queue.isLedBy(node) && !image.isDraining(node))
+                .min(Comparator.comparingInt(node -> image.load(node).leaders()))
+                .ifPresent(target -> Await.result(context.planner().moveLeader(queue.queue(), target)));
+        for (int i = 0; i < MAX_POLLS && isTakingOver(context, queue); i++) {
+            Await.sleepMillis(POLL_MILLIS);
+        }
+    }
+
+    private static boolean isTakingOver(ControlContext context, QueuePlacement queue) {
+        QueuePlacement current = context.store().cluster().placement(queue.incarnation());
+        return current != null && !current.isOpened();
+    }
+}
