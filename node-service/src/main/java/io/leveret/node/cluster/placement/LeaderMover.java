@@ -27,6 +27,9 @@ final class LeaderMover {
 
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
+    /** A leader ignores a request that arrives before it has learnt that the target is in sync, so it is repeated. */
+    private static final int POLLS_PER_REQUEST = 10;
+
     private final MetadataStore store;
     private final SerialExecutor executor;
     private final NodeClock clock;
@@ -53,11 +56,11 @@ final class LeaderMover {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
         steps.forEach(moveRequester);
         long deadline = clock.nanoTime() + HANDOVER_TIMEOUT_NANOS;
-        executor.execute(() -> pollMoves(steps, deadline, result));
+        executor.execute(() -> pollMoves(steps, 1, deadline, result));
         return result;
     }
 
-    private void pollMoves(List<Move.Step> steps, long deadline, CompletableFuture<Outcome> result) {
+    private void pollMoves(List<Move.Step> steps, int poll, long deadline, CompletableFuture<Outcome> result) {
         ClusterImage image = store.cluster();
         List<Move.Step> remaining = steps.stream()
                 .filter(step -> {
@@ -68,7 +71,10 @@ final class LeaderMover {
         if (remaining.isEmpty()) {
             result.complete(Outcome.UPDATED);
         } else if (clock.nanoTime() - deadline < 0) {
-            executor.schedule(() -> pollMoves(remaining, deadline, result), POLL_INTERVAL_NANOS);
+            if (poll % POLLS_PER_REQUEST == 0) {
+                remaining.forEach(moveRequester);
+            }
+            executor.schedule(() -> pollMoves(remaining, poll + 1, deadline, result), POLL_INTERVAL_NANOS);
         } else {
             store.propose(new Move(remaining)).whenComplete((outcome, failure) -> {
                 if (failure == null) {

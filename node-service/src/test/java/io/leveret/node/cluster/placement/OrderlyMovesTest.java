@@ -52,6 +52,15 @@ class OrderlyMovesTest {
     }
 
     @Test
+    void anIgnoredRequestIsRepeatedBeforeTheMoveIsForced() {
+        Move.Step step = step("q");
+        new LeaderMover(store, loop, loop, asked::add).move(List.of(step));
+        pass(PATIENCE_MILLIS / 10);
+        assertThat(asked).hasSizeGreaterThan(1).containsOnly(step);
+        assertThat(store.proposed).isEmpty();
+    }
+
+    @Test
     void nothingMoreIsProposedWhenAllLeadersHaveMoved() {
         Move.Step step = step("q");
         var done = new LeaderMover(store, loop, loop, each -> store.propose(new Move(List.of(each))))
