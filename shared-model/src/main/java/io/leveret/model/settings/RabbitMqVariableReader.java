@@ -69,11 +69,15 @@ final class RabbitMqVariableReader {
 
     private @Nullable String readFile(String name, String file) {
         try {
-            if (name.contains("COOKIE")) {
-                return SecretFile.read(Path.of(file));
+            boolean isCookie = name.contains("COOKIE");
+            Path path = Path.of(file);
+            String content =
+                    isCookie ? SecretFile.read(path) : TextFile.read(path).stripTrailing();
+            if (content.isEmpty()) {
+                report.warnings().add(name + ": " + file + " is empty. Write the value into it");
+            } else if (!isCookie) {
+                report.warnOfStrayCharacters(name, content);
             }
-            String content = TextFile.read(Path.of(file)).stripTrailing();
-            report.warnOfStrayCharacters(name, content);
             return content;
         } catch (IOException e) {
             report.errors().add(name + ": " + Causes.cannotRead(file, e));

@@ -92,7 +92,8 @@ final class ValueType {
 
     private static String check(boolean isValid, String value, String error, String converted) {
         if (!isValid) {
-            throw new IllegalArgumentException("'" + value + "' " + error);
+            String cause = value.contains("\u00a0") ? ", because it has a no-break space" : "";
+            throw new IllegalArgumentException("'" + value + "' " + error + cause);
         }
         return converted;
     }

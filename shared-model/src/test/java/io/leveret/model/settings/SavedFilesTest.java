@@ -132,6 +132,14 @@ class SavedFilesTest {
     }
 
     @Test
+    void anInvisibleCauseIsNamed() throws IOException {
+        assertThat(messages("password", new byte[0])).contains("RABBITMQ_DEFAULT_PASS_FILE", "is empty");
+        assertThat(messages("cookie", new byte[0])).contains("RABBITMQ_ERLANG_COOKIE_FILE");
+        assertThat(messages("rabbitmq.conf", "heartbeat =\u00a07".getBytes(StandardCharsets.UTF_8)))
+                .contains("rabbitmq.conf:1 heartbeat", "because it has a no-break space");
+    }
+
+    @Test
     void aVariableThatTheLocaleCannotDecodeIsNamed() {
         assertThat(RabbitMqSettings.read(Map.of("LEVERET_DEFAULT_PASS", "B\uFFFDro"), "mq1")
                         .remarks())
