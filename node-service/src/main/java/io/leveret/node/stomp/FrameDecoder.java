@@ -195,8 +195,9 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         return unescaped.toString();
     }
 
+    /** Only SEND has a content-length. In an ACK that echoes a MESSAGE's headers, it describes that message. */
     private void startBody() {
-        String text = headers.get(Frame.CONTENT_LENGTH);
+        String text = command.equals("SEND") ? headers.get(Frame.CONTENT_LENGTH) : null;
         long length = text == null ? -1 : parseLength(text);
         checkBodySize(length);
         contentLength = (int) length;

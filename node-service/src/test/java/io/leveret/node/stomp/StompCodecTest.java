@@ -84,7 +84,7 @@ public class StompCodecTest {
                 QueueHeaders.fixedName(to, frame);
                 QueueHeaders.declaration("q", to.kind(), frame);
                 Message message = MessageHeaders.toMessage(to, frame);
-                FrameHeaderEncoder head = new FrameHeaderEncoder("MESSAGE")
+                FrameHeaderEncoder head = new FrameHeaderEncoder("SEND")
                         .add(Frame.DESTINATION, Destination.format(to.exchange(), to.key()));
                 MessageHeaders.addTo(head, message);
                 assertThat(new Decoded(encode(head, message.body()), () -> 7).frames)
@@ -162,6 +162,15 @@ public class StompCodecTest {
                         .get(0)
                         .headers())
                 .isEqualTo(Map.of("passcode", "a:b"));
+    }
+
+    @Test
+    void contentLengthAppliesOnlyToSend() {
+        Decoded decoded = new Decoded("ACK\ncontent-length:20\n\n\0NACK\ncontent-length:999999999\n\n\0"
+                + "SUBSCRIBE\ncontent-length:none\n\n\0SEND\ncontent-length:1\n\n\0\0");
+
+        assertThat(decoded.frames).extracting(Frame::command).containsExactly("ACK", "NACK", "SUBSCRIBE", "SEND");
+        assertThat(decoded.frames.get(3).body()).hasSize(1);
     }
 
     @Test

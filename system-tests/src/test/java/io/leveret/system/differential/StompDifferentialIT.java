@@ -302,6 +302,25 @@ class StompDifferentialIT {
     }
 
     @Test
+    void anAckOrNackMayEchoTheHeadersOfItsMessage() throws Exception {
+        compare(side -> {
+            String queue = "destination:/queue/echo";
+            Client client = side.client("accept-version:1.0");
+            client.tell("SEND", "first", queue).tell("SEND", "second", queue).tell("SEND", "third", queue);
+            client.ask("SUBSCRIBE", "", queue, "ack:client", "prefetch-count:1");
+            for (String command : List.of("ACK", "NACK", "ACK", "ACK")) {
+                client.tell(
+                        command,
+                        "",
+                        client.read().headers().entrySet().stream()
+                                .map(header -> header.getKey() + ":" + header.getValue())
+                                .toArray(String[]::new));
+            }
+            client.ask("DISCONNECT", "");
+        });
+    }
+
+    @Test
     void transactions() throws Exception {
         compare(side -> {
             String queue = "destination:/queue/transactions";
