@@ -1,5 +1,6 @@
 package io.leveret.node.stomp;
 
+import io.leveret.model.RabbitMq;
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
@@ -43,6 +44,9 @@ final class StompConnection extends ClientConnection
     private static final Frame IMPLICIT_CONNECT = new Frame("", Map.of(), new byte[0], 0);
     private static final String BAD_CONNECT = "Bad CONNECT";
     private static final Map<String, @Nullable Object> CLIENT_PROPERTIES = Map.of("product", "STOMP client");
+
+    /** Ends the {@code server} header. Clients such as stomp-php select their dialect by the word "RabbitMQ". */
+    private static final String SERVER_COMMENT = " (compatible with RabbitMQ/" + RabbitMq.VERSION + ")";
 
     private final Transport transport;
     private final StompConfig config;
@@ -236,7 +240,7 @@ final class StompConnection extends ClientConnection
     private void completeConnect(String sessionId) {
         if (shouldSendConnected) {
             out.send(new FrameHeaderEncoder("CONNECTED")
-                    .add("server", config.server())
+                    .add("server", config.server() == null ? null : config.server() + SERVER_COMMENT)
                     .add("session", sessionId)
                     .add("heart-beat", params.sendMillis() + "," + params.receiveMillis())
                     .add("version", params.version()));

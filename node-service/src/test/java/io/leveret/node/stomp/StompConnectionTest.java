@@ -69,6 +69,14 @@ class StompConnectionTest extends StompFixture {
     }
 
     @Test
+    void theServerHeaderNamesTheCompatibleVersionAfterTheProduct() throws Exception {
+        StompClient client = socket();
+        client.send("CONNECT", "");
+
+        assertThat(client.expect("CONNECTED").header("server")).isEqualTo("Leveret/1 (compatible with RabbitMQ/3.13.7)");
+    }
+
+    @Test
     void aClientThatDoesNotLogInIsDisconnected() throws Exception {
         protocol = plain(config(100, 0));
 
