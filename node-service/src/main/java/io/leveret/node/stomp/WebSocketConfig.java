@@ -10,4 +10,9 @@ public record WebSocketConfig(
         String path, Framing framing, int maxBodyBytes, Set<String> origins, boolean usesHttpAuth) {
 
     static final String LIMIT_NAME = "web_stomp.ws_opts.max_frame_size";
+
+    /** Whether a request is for the configured path. As in RabbitMQ, a trailing slash on either is ignored. */
+    boolean matchesPath(String requested) {
+        return requested.equals(path) || requested.equals(path + "/") || path.equals(requested + "/");
+    }
 }

@@ -161,7 +161,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         basicLogin = authorization == null ? null : parseBasic(authorization);
         if (request.decoderResult().isFailure()) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.");
-        } else if (!new QueryStringDecoder(request.uri()).rawPath().equals(config.path())) {
+        } else if (!config.matchesPath(new QueryStringDecoder(request.uri()).rawPath())) {
             refuse(ctx, HttpResponseStatus.NOT_FOUND, "Web STOMP is at " + config.path() + ". There is no SockJS.");
         } else if (!WEBSOCKET_VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
             refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "Web STOMP needs a WebSocket of version 13.");

@@ -179,6 +179,8 @@ class WebStompTest extends StompFixture {
         use(Framing.TEXT, Set.of("https://shop.example"), false);
 
         assertRefused(404, "/stomp", request -> request);
+        assertRefused(404, "/ws/info", request -> request);
+        new Page("/ws/?a=b", request -> request).connect();
         assertRefused(403, "/ws", request -> request.header("Origin", "https://shop.example.test"));
         new Page("/ws", request -> request.header("Origin", "https://Shop.example")).connect();
         new Page().connect();
