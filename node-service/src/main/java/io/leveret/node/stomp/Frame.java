@@ -2,6 +2,8 @@ package io.leveret.node.stomp;
 
 import io.leveret.model.ShortString;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,17 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
     static final String RECEIPT = "receipt";
     static final String TRANSACTION = "transaction";
 
+    private static final List<String> QUEUE_FLAGS = List.of("persistent", "durable", "auto-delete", "exclusive");
+    private static final Map<String, List<String>> BOOLEAN_HEADERS_BY_COMMAND = Map.of(
+            "SEND",
+            QUEUE_FLAGS,
+            "SUBSCRIBE",
+            QUEUE_FLAGS,
+            "UNSUBSCRIBE",
+            List.of("persistent", "durable"),
+            "NACK",
+            List.of("requeue"));
+
     @Nullable
     String header(String name) {
         return headers.get(name);
@@ -23,10 +36,27 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
 
     /** Returns a boolean header, or {@code defaultValue} if it is missing or is neither true nor false. */
     boolean booleanHeader(String name, boolean defaultValue) {
-        return switch (headers.getOrDefault(name, "")) {
-            case "true", "True" -> true;
-            case "false", "False" -> false;
-            default -> defaultValue;
+        Boolean value = parseBoolean(headers.getOrDefault(name, ""));
+        return value == null ? defaultValue : value;
+    }
+
+    /** Returns the name of a boolean header of this command that is neither true nor false, or null if there is none. */
+    @Nullable
+    String findInvalidBooleanHeader() {
+        for (String name : BOOLEAN_HEADERS_BY_COMMAND.getOrDefault(command, List.of())) {
+            String text = headers.get(name);
+            if (text != null && parseBoolean(text) == null) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Boolean parseBoolean(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "1" -> Boolean.TRUE;
+            case "false", "0" -> Boolean.FALSE;
+            default -> null;
         };
     }
 

@@ -31,7 +31,8 @@ final class QueueHeaders {
 
     static QueueDeclaration declaration(String name, Destination.Kind kind, Frame frame) {
         boolean isShared = kind == Destination.Kind.QUEUE;
-        boolean isDurable = frame.booleanHeader("durable", frame.booleanHeader("persistent", isShared));
+        boolean isDurable = frame.booleanHeader(
+                "durable", isShared ? !requestsTransientQueue(frame) : frame.booleanHeader("persistent", false));
         boolean isExclusive = isShared ? !isDurable : kind == Destination.Kind.EXCHANGE;
         Map<String, Object> arguments = new HashMap<>();
         for (String argument : NUMERIC_ARGUMENTS) {
@@ -53,6 +54,15 @@ final class QueueHeaders {
                 frame.booleanHeader("exclusive", isExclusive),
                 frame.booleanHeader("auto-delete", !isShared || !isDurable),
                 arguments);
+    }
+
+    /**
+     * Whether {@code persistent} makes a shared queue transient and exclusive, as in RabbitMQ. Only its two spellings
+     * count: a client that sends {@code persistent:0} means the message, and would lose the queue on disconnecting.
+     */
+    private static boolean requestsTransientQueue(Frame frame) {
+        String text = frame.header("persistent");
+        return "false".equals(text) || "False".equals(text);
     }
 
     /** Whether a SUBSCRIBE or UNSUBSCRIBE refers to a durable subscription. */

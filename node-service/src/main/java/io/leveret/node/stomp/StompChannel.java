@@ -3,6 +3,7 @@ package io.leveret.node.stomp;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.PublisherBlocker;
@@ -50,6 +51,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private Cancellable timer = () -> {};
     private boolean isFlushScheduled;
     private boolean hasLoggedError;
+    private boolean hasLoggedInvalidBoolean;
     private boolean isClosed;
     private long lastUsedMillis;
 
@@ -150,6 +152,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             afterConfirms(() -> run(frame));
             return;
         }
+        logInvalidBoolean(frame);
         switch (frame.command()) {
             case "SEND" -> sendHandler.send(frame);
             case "ACK", "NACK" -> subscriptions.settle(frame);
@@ -166,6 +169,20 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             case "CONNECT", "STOMP" -> throw StompException.nonFatal("Illegal command", "You have logged in already");
             default ->
                 throw StompException.nonFatal("Bad command", "Could not interpret command \"" + frame.command() + '"');
+        }
+    }
+
+    private void logInvalidBoolean(Frame frame) {
+        String name = hasLoggedInvalidBoolean ? null : frame.findInvalidBooleanHeader();
+        if (name != null) {
+            hasLoggedInvalidBoolean = true;
+            LOG.warn(
+                    "connection {} sent a {} whose header '{}' is ignored, because '{}' is not true, false, 1 or 0;"
+                            + " further ones are not logged",
+                    context.name(),
+                    frame.command(),
+                    name,
+                    ClientLogin.sanitizeForLog(frame.headers().getOrDefault(name, "")));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.LoggedLines;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.runtime.MessagePool;
@@ -125,6 +126,39 @@ class StompMessagesTest extends StompFixture {
 
         client.expect("RECEIPT");
         assertThat(definitions.image().queue(QueueName.of("/", "q"))).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "TRUE, FALSE"})
+    void booleanHeadersMayBeDigitsOrInAnyCase(String yes, String no) throws Exception {
+        StompClient client = client();
+        client.call("SEND", "", Q, "persistent:" + no);
+        client.call("SEND", "", Q, "persistent:" + yes);
+        client.call("SEND", "", "destination:other", "durable:" + no, "auto-delete:" + no, "exclusive:" + no);
+        client.call("SUBSCRIBE", "", Q, "id:0", "ack:client-individual");
+
+        assertThat(client.expect("MESSAGE").headers()).doesNotContainKey("persistent");
+        StompClient.Frame persistent = client.expect("MESSAGE");
+        assertThat(persistent.header("persistent")).isEqualTo("true");
+        client.call("NACK", "", "id:" + persistent.header("ack"), "requeue:" + no);
+        client.call("DISCONNECT", "");
+
+        awaitReady("q", 1);
+        QueueDefinition other = broker().definitions.image().queue(QueueName.of("/", "other"));
+        assertThat(other.isDurable() || other.isAutoDelete()).isFalse();
+    }
+
+    @Test
+    void anInvalidBooleanHeaderIsIgnoredAndLoggedOncePerConnection() throws Exception {
+        try (LoggedLines log = new LoggedLines()) {
+            StompClient client = client();
+            client.call("SEND", "", Q, "persistent:yes");
+            client.call("SUBSCRIBE", "", Q, "id:0", "durable:maybe");
+
+            assertThat(client.expect("MESSAGE").headers()).doesNotContainKey("persistent");
+            assertThat(log.has("header 'persistent' is ignored, because 'yes'")).isTrue();
+            assertThat(log.has("maybe")).isFalse();
+        }
     }
 
     @Test
