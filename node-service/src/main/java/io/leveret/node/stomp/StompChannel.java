@@ -157,8 +157,11 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             case "SEND" -> sendHandler.send(frame);
             case "ACK", "NACK" -> subscriptions.settle(frame);
             case "SUBSCRIBE" -> {
-                if (!host.isDisconnected()) {
-                    subscriptions.subscribe(frame);
+                if (currentReceipt == null) {
+                    subscribe(frame);
+                } else {
+                    // The RECEIPT waits for the confirms of earlier SENDs, and no MESSAGE may overtake it.
+                    afterConfirms(() -> subscribe(frame));
                 }
             }
             case "UNSUBSCRIBE" -> subscriptions.unsubscribe(frame);
@@ -183,6 +186,12 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
                     frame.command(),
                     name,
                     ClientLogin.sanitizeForLog(frame.headers().getOrDefault(name, "")));
+        }
+    }
+
+    private void subscribe(Frame frame) {
+        if (!host.isDisconnected()) {
+            subscriptions.subscribe(frame);
         }
     }
 

@@ -88,14 +88,15 @@ final class Subscriptions {
             consume(subscription, new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments), next);
         };
         if (source.needsDedicatedQueue()) {
-            subscribeToDedicatedQueue(source, frame, consume);
+            subscribeToDedicatedQueue(source, frame, tag, consume);
         } else {
             sharedQueues.ensureDeclared(
                     source, frame, () -> consume.accept(source.key(), () -> session.completeFrame(frame)));
         }
     }
 
-    private void subscribeToDedicatedQueue(Destination source, Frame frame, BiConsumer<String, Runnable> consume) {
+    private void subscribeToDedicatedQueue(
+            Destination source, Frame frame, String tag, BiConsumer<String, Runnable> consume) {
         String fixedName = QueueHeaders.fixedName(source, frame);
         String name = fixedName == null ? context.vhost().generateName(QueueHeaders.NAME_PREFIX) : fixedName;
         QueueDeclaration declaration = QueueHeaders.declaration(name, source.kind(), frame);
@@ -112,7 +113,13 @@ final class Subscriptions {
                     close();
                 } else if (declaration.isAutoDelete()) {
                     // Consume before binding, or a crash in between would leave a queue that grows forever.
-                    consume.accept(name, () -> bind.accept(onDone));
+                    consume.accept(name, () -> {
+                        consumers.setHeld(tag, true); // until the RECEIPT is sent
+                        bind.accept(() -> {
+                            onDone.run();
+                            consumers.setHeld(tag, false);
+                        });
+                    });
                 } else {
                     // Bind before consuming, so that the RECEIPT is sent before the queue's existing messages.
                     bind.accept(() -> consume.accept(name, onDone));

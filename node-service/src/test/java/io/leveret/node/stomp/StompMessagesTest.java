@@ -32,13 +32,47 @@ class StompMessagesTest extends StompFixture {
 
         client.send("SEND", "slow", Q, "receipt:1");
         client.send("SEND", "fast", "destination:/queue/other", "receipt:2");
-        client.send("SUBSCRIBE", "", "destination:/queue/other", "id:0", "receipt:3");
+        client.send("SUBSCRIBE", "", "destination:/queue/other", "id:0");
+        client.send("BEGIN", "", "transaction:t", "receipt:3");
         assertThat(client.expect("MESSAGE").text()).isEqualTo("fast");
 
         broker().queue("q").unstick();
         for (String each : List.of("1", "2", "3")) {
             assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo(each);
         }
+    }
+
+    @Test
+    void noMessageOvertakesTheReceiptOfASubscribeThatFollowsAnUnconfirmedSend() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "first", Q);
+        broker().queue("q").isStuck = true;
+
+        client.write("SEND\n" + Q + "\n\nsecond\0SUBSCRIBE\n" + Q + "\nid:0\nreceipt:1\n\n\0");
+        awaitReady("q", 2);
+        broker().queue("q").unstick();
+
+        client.expect("RECEIPT");
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("first");
+    }
+
+    @Test
+    void noMessageOvertakesTheReceiptOfASubscribeThatWaitsForItsBinding() throws Exception {
+        StompClient publisher = client();
+        publisher.call("SEND", "first", Q, "durable:false", "exclusive:false");
+        StompClient client = client();
+        broker().definitions.setSlow(true);
+
+        client.send("SUBSCRIBE", "", "destination:/topic/k", "id:0", "x-queue-name:q", "receipt:1");
+        await().until(() -> broker().queue("q").counts().toCompletableFuture().get().consumers() == 1);
+        broker().server.connections().channels().toCompletableFuture().get(); // runs after the consumer has opened
+        publisher.call("SEND", "second", Q);
+
+        assertThat(broker().queue("q").counts().toCompletableFuture().get().ready()).isPositive();
+        broker().definitions.setSlow(false);
+        client.expect("RECEIPT");
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("first");
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("second");
     }
 
     @Test

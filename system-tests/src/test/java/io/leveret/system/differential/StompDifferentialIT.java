@@ -186,6 +186,21 @@ class StompDifferentialIT {
     }
 
     @Test
+    void theReceiptOfASubscribePrecedesItsMessages() throws Exception {
+        compare(side -> {
+            String queue = "destination:/queue/backlog";
+            Client client = side.client();
+            for (int i = 0; i < 20; i++) {
+                client.tell("SEND", "m" + i, queue, "persistent:true");
+                client.ask("SUBSCRIBE", "", queue, "id:" + i).read();
+                client.ask("UNSUBSCRIBE", "", "id:" + i);
+            }
+            client.ask("SEND", "waiting", "destination:/queue/named", "durable:false", "exclusive:false");
+            client.ask("SUBSCRIBE", "", "destination:/topic/named", "id:named", "x-queue-name:named").read();
+        });
+    }
+
+    @Test
     void theQueuesThatHeadersAskFor() throws Exception {
         compare(side -> {
             Client client = side.client();

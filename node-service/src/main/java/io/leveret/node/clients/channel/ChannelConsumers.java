@@ -154,6 +154,14 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                 });
     }
 
+    /** Withholds a consumer's deliveries from the client, or releases them. Release them before cancelling it. */
+    public void setHeld(String tag, boolean isHeld) {
+        ConsumerSession session = consumers.get(tag);
+        if (session != null) {
+            session.setHeld(isHeld);
+        }
+    }
+
     public void cancel(String tag, Runnable onCancelled) {
         ConsumerSession session = consumers.get(tag);
         if (session == null || !consumers.remove(session)) {

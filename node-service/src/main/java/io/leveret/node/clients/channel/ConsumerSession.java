@@ -38,6 +38,9 @@ final class ConsumerSession extends DeliverySession {
     private boolean isCancelledAtQueue;
     private boolean isPaused;
     private boolean isActive;
+
+    /** While set, deliveries are buffered, and the queue finds this consumer unwritable. */
+    private volatile boolean isHeld;
     /** Whether the consumer.created event has been published, and consumer.deleted has not. */
     private boolean isCreatedEventSent;
     /** Set when the queue has found this consumer unwritable, and is waiting for {@link Subscription#resume}. */
@@ -101,12 +104,12 @@ final class ConsumerSession extends DeliverySession {
 
     @Override
     public boolean isWritable() {
-        if (sendBuffer.isWritable()) {
+        if (!isHeld && sendBuffer.isWritable()) {
             return true;
         }
         // Check again after setting the flag, in case the socket has just become writable.
         needsResume = true;
-        return sendBuffer.isWritable();
+        return !isHeld && sendBuffer.isWritable();
     }
 
     @Override
@@ -114,7 +117,7 @@ final class ConsumerSession extends DeliverySession {
         Subscription subscription = subscription();
         if (isClosed()) {
             return;
-        } else if (!isActive || subscription == null) {
+        } else if (!isActive || isHeld || subscription == null) {
             buffered.add(new BufferedDelivery(number, message, isRedelivered));
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
@@ -144,6 +147,19 @@ final class ConsumerSession extends DeliverySession {
         context.events().onConsumerCreated(context, channelNumber, queue.name(), options, isNoAck);
         if (isCancelled || isClosed()) {
             publishDeletedEvent();
+        }
+        deliverBuffered();
+    }
+
+    /** Stops or resumes deliveries to the client. */
+    void setHeld(boolean held) {
+        isHeld = held;
+        deliverBuffered();
+    }
+
+    private void deliverBuffered() {
+        if (!isActive || isHeld) {
+            return;
         }
         for (BufferedDelivery delivery = buffered.poll(); delivery != null; delivery = buffered.poll()) {
             deliver(delivery.number, delivery.message, delivery.isRedelivered);
