@@ -23,7 +23,7 @@ record ConnectParameters(String version, long sendMillis, long receiveMillis) {
                 .filter(VERSIONS::contains)
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> StompException.fatal(
-                        "Version mismatch", "Supported versions are " + String.join(",", VERSIONS)));
+                        "Version mismatch", "Supported versions are " + String.join(",", VERSIONS) + "\n"));
         Matcher matcher = HEARTBEAT_PATTERN.matcher(frame.headers().getOrDefault("heart-beat", "0,0"));
         if (!matcher.matches()) {
             throw StompException.fatal(

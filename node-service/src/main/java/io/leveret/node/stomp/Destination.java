@@ -31,9 +31,9 @@ record Destination(Kind kind, String exchange, String key) {
         String text = frame.header(Frame.DESTINATION);
         if (text == null) {
             throw StompException.nonFatal(
-                    "Missing destination", '"' + frame.command() + "\" must include a 'destination' header");
+                    "Missing destination", '"' + frame.command() + "\" must include a 'destination' header\n");
         } else if (text.startsWith(TEMP_PREFIX)) {
-            throw invalid("'" + text + "' is not a valid destination for '" + frame.command() + "'");
+            throw invalid("'" + text + "' is not a valid destination for '" + frame.command() + "'\n");
         }
         return parse(text, topicExchange);
     }
@@ -57,7 +57,7 @@ record Destination(Kind kind, String exchange, String key) {
         throw StompException.nonFatal(
                 "Unknown destination",
                 "'" + text + "' is not a valid destination.\nValid destination types are: /temp-queue, "
-                        + String.join(", ", PREFIXES) + ".");
+                        + String.join(", ", PREFIXES) + ".\n");
     }
 
     private static boolean hasPathPrefix(String text, String prefix) {
@@ -67,7 +67,7 @@ record Destination(Kind kind, String exchange, String key) {
     private static String parseName(String text, String prefix, String type) {
         int start = prefix.length() + 1;
         if (text.length() <= start || text.indexOf('/', start) >= 0) {
-            throw invalid("'" + text.substring(prefix.length()) + "' is not a valid " + type + " destination");
+            throw invalid("'" + text.substring(prefix.length()) + "' is not a valid " + type + " destination\n");
         }
         return unescape(text.substring(start));
     }
@@ -75,7 +75,7 @@ record Destination(Kind kind, String exchange, String key) {
     private static Destination parseExchange(String path) {
         String[] segments = path.split("/", -1);
         if (segments.length < 2 || segments.length > 3 || segments[1].isEmpty()) {
-            throw invalid("'" + path + "' is not a valid exchange destination");
+            throw invalid("'" + path + "' is not a valid exchange destination\n");
         }
         return new Destination(Kind.EXCHANGE, unescape(segments[1]), segments.length == 2 ? "" : unescape(segments[2]));
     }

@@ -51,7 +51,7 @@ final class FrameOutput {
                 .add("content-type", "text/plain")
                 .add("version", String.join(",", ConnectParameters.VERSIONS));
         error.headers().forEach(headers::add);
-        send(headers, (error.detail() + "\n").getBytes(StandardCharsets.UTF_8));
+        send(headers, error.detail().getBytes(StandardCharsets.UTF_8));
     }
 
     void send(FrameHeaderEncoder headers) {

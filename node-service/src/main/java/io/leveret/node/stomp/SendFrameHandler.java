@@ -38,7 +38,7 @@ final class SendFrameHandler {
 
     void send(Frame frame) {
         if (frame.header(MessageHeaders.MESSAGE_ID) != null) {
-            throw StompException.nonFatal("Invalid header", "'message-id' is not allowed on 'SEND'.");
+            throw StompException.nonFatal("Invalid header", "'message-id' is not allowed on 'SEND'.\n");
         }
         Destination destination = Destination.of(frame, config.topicExchange());
         Message message = MessageHeaders.toMessage(destination, frame);

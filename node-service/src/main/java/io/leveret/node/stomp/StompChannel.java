@@ -171,7 +171,8 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             case "DISCONNECT" -> afterConfirms(() -> host.onDisconnectFrame(frame.header(Frame.RECEIPT)));
             case "CONNECT", "STOMP" -> throw StompException.nonFatal("Illegal command", "You have logged in already");
             default ->
-                throw StompException.nonFatal("Bad command", "Could not interpret command \"" + frame.command() + '"');
+                throw StompException.nonFatal(
+                        "Bad command", "Could not interpret command \"" + frame.command() + "\"\n");
         }
     }
 
@@ -318,12 +319,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     /** Closes the connection so that the client resubscribes. RabbitMQ leaves it open, and many clients then hang. */
     @Override
     public void onConsumerCancelled(String consumerTag) {
-        StompSubscription subscription = subscriptions.get(consumerTag);
-        fail(StompException.fatal(
-                        "Server cancelled subscription",
-                        "The server has canceled a subscription.\nNo more messages will be delivered for '"
-                                + consumerTag + "': its queue was deleted, or has no leader.")
-                .withHeader(MessageHeaders.SUBSCRIPTION, subscription.id()));
+        fail(Subscriptions.cancelledError(consumerTag));
     }
 
     @Override

@@ -59,6 +59,7 @@ final class StompConnection extends ClientConnection
 
     private State state = State.NEW;
     private String mechanism = "PLAIN";
+    private String requestedVhost = "";
     private ConnectParameters params = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
     private boolean shouldSendConnected;
     private int preLoginBytes;
@@ -176,6 +177,7 @@ final class StompConnection extends ClientConnection
         String user = headers.getOrDefault("login", defaults == null ? null : defaults.login());
         String passcode = headers.getOrDefault("passcode", defaults == null ? null : defaults.passcode());
         String vhost = frame.headers().getOrDefault("host", config.defaultVhost());
+        requestedVhost = vhost;
         if (!headers.containsKey("login") && !transport.certificateUser().isEmpty()) {
             mechanism = "EXTERNAL";
             authenticate(transport.certificateUser(), null, vhost);
@@ -209,7 +211,11 @@ final class StompConnection extends ClientConnection
     public void refuse(ClientLogin.Rejection kind, String reason) {
         // Many clients put the server's host name in the "host" header, which selects the vhost here.
         String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
-        close(StompException.fatal(BAD_CONNECT, reason + hint));
+        close(
+                kind == ClientLogin.Rejection.NOT_ALLOWED
+                        ? StompException.fatal(BAD_CONNECT, "Virtual host '" + requestedVhost + "' access denied")
+                                .withReason(reason + hint)
+                        : StompException.fatal(BAD_CONNECT, reason));
     }
 
     @Override

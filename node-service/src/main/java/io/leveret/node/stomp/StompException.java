@@ -8,8 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An error that is reported to the client as an ERROR frame, with {@code getMessage()} as its body. */
+/**
+ * An error that is reported to the client as an ERROR frame, with {@code getMessage()} as its body. An error that
+ * RabbitMQ also sends has RabbitMQ's body, including any final line feed.
+ */
 final class StompException extends RuntimeException {
+
+    private static final String REASON = "reason";
 
     private final String title;
     private final boolean isFatal;
@@ -54,6 +59,11 @@ final class StompException extends RuntimeException {
         return new StompException(title, detail(), isFatal, extendedHeaders);
     }
 
+    /** Returns a copy with a cause that RabbitMQ's body omits. It is sent as a header, and logged. */
+    StompException withReason(String reason) {
+        return withHeader(REASON, reason);
+    }
+
     /** The value of the {@code message} header. */
     String title() {
         return title;
@@ -73,6 +83,8 @@ final class StompException extends RuntimeException {
 
     /** Formats the error as a single sanitised line, because it may contain client input. */
     String forLog() {
-        return ClientLogin.sanitizeForLog(title + ": " + detail());
+        String line = ClientLogin.sanitizeForLog(title + ": " + detail().strip());
+        String reason = headers.get(REASON);
+        return reason == null ? line : line + " (" + ClientLogin.sanitizeForLog(reason) + ")";
     }
 }

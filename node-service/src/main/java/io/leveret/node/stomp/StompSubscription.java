@@ -57,11 +57,6 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         hasAckHeader = mode != AckMode.AUTO && session.version().equals(ConnectParameters.NEWEST_VERSION);
     }
 
-    @Nullable
-    String id() {
-        return id;
-    }
-
     Destination destination() {
         return destination;
     }

@@ -174,11 +174,10 @@ final class Subscriptions {
         String tag = consumerTag(frame);
         ActiveSubscription active = byTag.get(tag);
         if (active == null) {
-            String headerName = tag.startsWith(ID_TAG_PREFIX) ? "id" : Frame.DESTINATION;
             throw StompException.nonFatal(
                     "No subscription found",
-                    "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to \"" + headerName + "='"
-                            + frame.header(headerName) + "'\" not found.");
+                    "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to " + describe(tag)
+                            + " not found.\n");
         }
         StompSubscription subscription = active.subscription();
         boolean shouldDelete =
@@ -194,6 +193,24 @@ final class Subscriptions {
         });
     }
 
+    /** Creates the error for a subscription that its queue has cancelled. */
+    static StompException cancelledError(String tag) {
+        return StompException.fatal(
+                        "Server cancelled subscription",
+                        "The server has canceled a subscription.\nNo more messages will be delivered for "
+                                + describe(tag) + ".\n")
+                .withHeader(MessageHeaders.SUBSCRIPTION, idOrDestination(tag))
+                .withReason("its queue was deleted, or has no leader");
+    }
+
+    private static String describe(String tag) {
+        return '"' + (tag.startsWith(ID_TAG_PREFIX) ? "id" : Frame.DESTINATION) + "='" + idOrDestination(tag) + "'\"";
+    }
+
+    private static String idOrDestination(String tag) {
+        return tag.substring((tag.startsWith(ID_TAG_PREFIX) ? ID_TAG_PREFIX : DESTINATION_TAG_PREFIX).length());
+    }
+
     private static void checkDurableHasId(Frame frame) {
         if (QueueHeaders.isDurable(frame) && frame.header("id") == null) {
             throw StompException.nonFatal("Missing Header", "Header 'id' is required for durable subscriptions");
@@ -205,7 +222,7 @@ final class Subscriptions {
         String destination = frame.header(Frame.DESTINATION);
         if (id != null && id.startsWith(Destination.TEMP_PREFIX)) {
             throw StompException.nonFatal(
-                    "Invalid id", frame.command() + " 'id' may not start with " + Destination.TEMP_PREFIX);
+                    "Invalid id", frame.command() + " 'id' may not start with " + Destination.TEMP_PREFIX + "\n");
         } else if (id == null && destination == null) {
             throw StompException.nonFatal(
                     "Missing destination or id", frame.command() + " must include a 'destination' or 'id' header");
@@ -221,7 +238,7 @@ final class Subscriptions {
         String messageId = frame.header(header);
         if (messageId == null) {
             throw StompException.nonFatal(
-                    "Missing header", '"' + frame.command() + "\" must include the \"" + header + "\" header");
+                    "Missing header", '"' + frame.command() + "\" must include the \"" + header + "\" header\n");
         }
         // Search from the end, because the subscription id may also contain the separator.
         int separator = messageId.lastIndexOf(StompSubscription.SEPARATOR);
@@ -231,7 +248,7 @@ final class Subscriptions {
                 tagEnd < 0 ? 0 : parseNumber(messageId.substring(separator + StompSubscription.SEPARATOR.length()));
         if (deliveryTag <= 0) {
             throw StompException.nonFatal(
-                    "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
+                    "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header\n");
         }
         ActiveSubscription active = byTag.get(messageId.substring(0, tagEnd));
         // Check the session id, because after a reconnect the same delivery tag refers to another message.

@@ -111,7 +111,7 @@ final class Transactions {
         Transaction transaction = openTransactions.get(transactionName(frame));
         if (transaction == null) {
             throw StompException.nonFatal(
-                    "Bad transaction", "Invalid transaction identifier: \"" + transactionName(frame) + '"');
+                    "Bad transaction", "Invalid transaction identifier: \"" + transactionName(frame) + "\"\n");
         }
         return transaction;
     }
@@ -120,7 +120,7 @@ final class Transactions {
         String name = frame.header(Frame.TRANSACTION);
         if (name == null) {
             throw StompException.nonFatal(
-                    "Missing transaction", '"' + frame.command() + "\" must include a 'transaction' header");
+                    "Missing transaction", '"' + frame.command() + "\" must include a 'transaction' header\n");
         }
         return name;
     }

@@ -457,7 +457,7 @@ class ClientConnectionContractTest {
         public String awaitClose() throws IOException {
             StompClient.Frame error = client.expect("ERROR");
             client.expect(StompClient.CLOSED);
-            return error.header("message") + " " + error.text();
+            return error.header("message") + " " + error.text() + " " + error.header("reason");
         }
     }
 }

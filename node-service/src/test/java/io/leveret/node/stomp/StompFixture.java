@@ -76,10 +76,11 @@ abstract class StompFixture {
                 && broker().queue(queue).counts().toCompletableFuture().get().ready() == count);
     }
 
-    /** Expects an ERROR with these words in its header {@code message} or its body, and then the end of the connection. */
+    /** Expects an ERROR with these words in its {@code message}, body or {@code reason}, and then the end of the connection. */
     static StompClient.Frame assertClosedWith(StompClient client, String... words) throws IOException {
         StompClient.Frame error = client.expect("ERROR");
-        assertThat(error.header("message") + " " + error.text()).contains(words);
+        assertThat(error.header("message") + " " + error.text() + " " + error.header("reason"))
+                .contains(words);
         client.expect(StompClient.CLOSED);
         return error;
     }

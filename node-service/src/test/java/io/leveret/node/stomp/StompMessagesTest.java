@@ -195,15 +195,16 @@ class StompMessagesTest extends StompFixture {
         }
     }
 
-    @Test
-    void aLostQueueEndsTheConnectionOfItsSubscriber() throws Exception {
-        StompClient client = client();
-        client.call("SUBSCRIBE", "", Q, "id:7");
+    @ParameterizedTest
+    @CsvSource({"id, 7", "destination, /queue/q"})
+    void aLostQueueEndsTheConnectionOfItsSubscriber(String header, String name) throws Exception {
+        StompClient client = client("accept-version:1.0");
+        client.call("SUBSCRIBE", "", Q, header + ":" + name);
 
         broker().definitions.agree(new DefinitionChange.DeleteQueue(QueueName.of("/", "q")));
 
         assertThat(assertClosedWith(client, "Server cancelled subscription").header("subscription"))
-                .isEqualTo("7");
+                .isEqualTo(name);
     }
 
     @Test

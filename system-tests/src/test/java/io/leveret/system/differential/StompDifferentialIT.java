@@ -161,6 +161,17 @@ class StompDifferentialIT {
     }
 
     @Test
+    void theErrorForADeletedQueueNamesTheSubscription() throws Exception {
+        compare(side -> {
+            for (String header : List.of("id:7", "a:b")) {
+                Client client = side.client("accept-version:1.0").ask("SUBSCRIBE", "", "destination:/queue/lost", header);
+                side.channel().queueDelete("lost");
+                client.read();
+            }
+        });
+    }
+
+    @Test
     void eachKindOfDestination() throws Exception {
         compare(side -> {
             side.channel().queueDeclare("existing", false, false, false, null);

@@ -71,16 +71,17 @@ final class StompSide implements AutoCloseable {
             return this;
         }
 
-        /** Of an ERROR, only the header that programs look at counts. */
+        /** Reads a frame. Leveret adds {@code reason} and {@code receipt-id} to an ERROR, so these are not compared. */
         StompClient.Frame read() throws IOException {
             StompClient.Frame frame = stomp.next();
             Map<String, String> headers = new TreeMap<>(frame.headers());
             headers.remove("server");
-            note(
-                    frame.command().equals("ERROR")
-                            ? "ERROR " + frame.header("message")
-                            : frame.command() + " " + headers + " "
-                                    + HexFormat.of().formatHex(frame.body()));
+            if (frame.command().equals("ERROR")) {
+                headers.keySet().removeAll(List.of("reason", "receipt-id"));
+                note("ERROR " + headers + " [" + frame.text() + "]");
+            } else {
+                note(frame.command() + " " + headers + " " + HexFormat.of().formatHex(frame.body()));
+            }
             return frame;
         }
     }
