@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sending, subscribing and settling. */
 class StompMessagesTest extends StompFixture {
@@ -64,11 +65,13 @@ class StompMessagesTest extends StompFixture {
         broker().definitions.setSlow(true);
 
         client.send("SUBSCRIBE", "", "destination:/topic/k", "id:0", "x-queue-name:q", "receipt:1");
-        await().until(() -> broker().queue("q").counts().toCompletableFuture().get().consumers() == 1);
+        await().until(() ->
+                broker().queue("q").counts().toCompletableFuture().get().consumers() == 1);
         broker().server.connections().channels().toCompletableFuture().get(); // runs after the consumer has opened
         publisher.call("SEND", "second", Q);
 
-        assertThat(broker().queue("q").counts().toCompletableFuture().get().ready()).isPositive();
+        assertThat(broker().queue("q").counts().toCompletableFuture().get().ready())
+                .isPositive();
         broker().definitions.setSlow(false);
         client.expect("RECEIPT");
         assertThat(client.expect("MESSAGE").text()).isEqualTo("first");
@@ -141,6 +144,27 @@ class StompMessagesTest extends StompFixture {
         awaitReady("q", 1);
         assertThat(broker().definitions.image().queue(QueueName.of("/", "q")).arguments())
                 .containsEntry("x-max-length", 5L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, SharedQueues.MAX_CACHED_DECLARATIONS})
+    void onlyASubscribeDeclaresAnAutoDeleteQueueAgain(int otherQueues) throws Exception {
+        StompClient server = client();
+        StompClient user = client();
+        server.call("SEND", "welcome", Q, "auto-delete:true");
+        user.call("SUBSCRIBE", "", Q, "id:0", "auto-delete:true");
+        for (int i = 0; i < otherQueues; i++) {
+            server.send("SEND", "", "destination:other" + i);
+        }
+        user.close();
+        await().until(() -> broker().queue("q") == null);
+
+        server.call("SEND", "dropped", Q, "auto-delete:true");
+
+        assertThat(broker().queue("q")).isNull();
+        server.call("SUBSCRIBE", "", Q, "id:0", "auto-delete:true");
+        server.send("SEND", "delivered", Q, "auto-delete:true");
+        assertThat(server.expect("MESSAGE").text()).isEqualTo("delivered");
     }
 
     @Test

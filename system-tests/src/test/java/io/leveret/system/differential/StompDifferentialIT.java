@@ -164,7 +164,8 @@ class StompDifferentialIT {
     void theErrorForADeletedQueueNamesTheSubscription() throws Exception {
         compare(side -> {
             for (String header : List.of("id:7", "a:b")) {
-                Client client = side.client("accept-version:1.0").ask("SUBSCRIBE", "", "destination:/queue/lost", header);
+                Client client =
+                        side.client("accept-version:1.0").ask("SUBSCRIBE", "", "destination:/queue/lost", header);
                 side.channel().queueDelete("lost");
                 client.read();
             }
@@ -207,7 +208,19 @@ class StompDifferentialIT {
                 client.ask("UNSUBSCRIBE", "", "id:" + i);
             }
             client.ask("SEND", "waiting", "destination:/queue/named", "durable:false", "exclusive:false");
-            client.ask("SUBSCRIBE", "", "destination:/topic/named", "id:named", "x-queue-name:named").read();
+            client.ask("SUBSCRIBE", "", "destination:/topic/named", "id:named", "x-queue-name:named")
+                    .read();
+        });
+    }
+
+    @Test
+    void aSendDoesNotDeclareAnAutoDeleteQueueAgain() throws Exception {
+        compare(side -> {
+            String queue = "destination:/queue/notices";
+            Client server = side.client().ask("SEND", "welcome", queue, "auto-delete:true");
+            side.channel().queueDelete("notices");
+            server.ask("SEND", "dropped", queue, "auto-delete:true");
+            side.probe("notices", true, true, null);
         });
     }
 
