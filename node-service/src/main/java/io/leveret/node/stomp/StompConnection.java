@@ -185,21 +185,26 @@ final class StompConnection extends ClientConnection
             authenticate(user, passcode.getBytes(StandardCharsets.UTF_8), vhost);
         } else {
             clientLogin.recordFailureWithoutUser();
-            close(StompException.fatal(BAD_CONNECT, "Missing login or passcode header(s)"));
+            refuseLogin("", "Missing login or passcode header(s)");
         }
     }
 
     private void authenticate(String user, byte @Nullable [] passcode, String vhostName) {
         clientLogin.logIn(mechanism, user, passcode, login -> {
             if (login == null) {
-                StompException refusal = StompException.fatal(
-                        BAD_CONNECT, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
-                loginDelay.delayLoginFailure(user, 0, () -> close(refusal), () -> abort("failed to log in"));
+                refuseLogin(user, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
             } else {
                 String name = ShortString.fits(vhostName) ? vhostName : "";
                 clientLogin.openVhost(login, name, CLIENT_PROPERTIES, vhost -> onAdmitted(login, vhost));
             }
         });
+    }
+
+    /** Reports a failed login after the throttle's delay, which the login timeout must not cut short. */
+    private void refuseLogin(String user, String detail) {
+        cancelTimeout();
+        loginDelay.delayLoginFailure(
+                user, 0, () -> close(StompException.fatal(BAD_CONNECT, detail)), () -> abort("failed to log in"));
     }
 
     @Override

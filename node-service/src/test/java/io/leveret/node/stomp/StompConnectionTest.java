@@ -14,6 +14,7 @@ import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.ChainLink;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginResult;
+import io.leveret.node.broker.auth.LoginThrottle;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.clients.ConnectionStatistics;
@@ -73,7 +74,8 @@ class StompConnectionTest extends StompFixture {
         StompClient client = socket();
         client.send("CONNECT", "");
 
-        assertThat(client.expect("CONNECTED").header("server")).isEqualTo("Leveret/1 (compatible with RabbitMQ/3.13.7)");
+        assertThat(client.expect("CONNECTED").header("server"))
+                .isEqualTo("Leveret/1 (compatible with RabbitMQ/3.13.7)");
     }
 
     @Test
@@ -81,6 +83,24 @@ class StompConnectionTest extends StompFixture {
         protocol = plain(config(100, 0));
 
         assertClosedWith(socket(), "stomp.login_timeout");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"login:guest, Access refused", "a:b, Missing login"})
+    void aFailedLoginIsDelayedEvenBeyondTheLoginTimeout(String header, String words) throws Exception {
+        protocol = plain(new StompConfig(null, null, "/", "amq.topic", true, Duration.ofSeconds(3), 0));
+        LoginThrottle throttle = broker().authenticator.throttle();
+        InetAddress address = InetAddress.getLoopbackAddress();
+        while (throttle.delayNanos("guest", address, System.nanoTime()) < TimeUnit.SECONDS.toNanos(4)) {
+            throttle.recordFailure("guest", address, System.nanoTime());
+        }
+        long start = System.nanoTime();
+        StompClient client = socket();
+
+        client.send("CONNECT", "", header, "passcode:wrong");
+
+        assertClosedWith(client, words);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(3));
     }
 
     @Test
