@@ -237,6 +237,11 @@ public abstract class ClientConnection implements ClientLogin.Client {
         closeFuture.complete(null);
     }
 
+    /** Whether the client has been admitted to a vhost. Stays true after the connection closes. */
+    final boolean hasOpened() {
+        return context != null;
+    }
+
     /** Whether the socket is closed. Commands that were already received may still be executing. */
     public final boolean isDisconnected() {
         return isDisconnected;

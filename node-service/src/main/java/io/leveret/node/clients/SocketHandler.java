@@ -20,6 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Feeds a socket's bytes to its connection, and buffers an incomplete frame until the rest arrives.
@@ -144,7 +145,13 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException || DirectMemory.isExhausted(cause)) {
-            LOG.info("connection from {} ended: {}", Endpoints.clientAddress(ctx.channel()), Causes.describe(cause));
+            // Load balancer health checks end with a TCP reset, at any point before the login.
+            boolean isProbe = cause instanceof IOException && (connection == null || !connection.hasOpened());
+            LOG.atLevel(isProbe ? Level.DEBUG : Level.INFO)
+                    .log(
+                            "connection from {} ended: {}",
+                            Endpoints.clientAddress(ctx.channel()),
+                            Causes.describe(cause));
             ctx.close();
         } else {
             onUnexpectedError(ctx.channel(), cause);

@@ -6,6 +6,8 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,10 +45,17 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
         }
         hasFailed = true;
         Throwable root = cause;
+        boolean isCertificateError = false; // a malformed certificate also has an IOException as its root cause
         while (root.getCause() != null) {
+            isCertificateError |= root instanceof CertificateException;
             root = root.getCause();
         }
-        LOG.warn("TLS handshake with {} failed: {}", Endpoints.clientAddress(ctx.channel()), describe(root));
+        if (root instanceof IOException && !(root instanceof SSLException) && !isCertificateError) {
+            // Load balancer health checks close or reset their socket before the handshake is complete.
+            LOG.debug("client {} disconnected during its TLS handshake", Endpoints.clientAddress(ctx.channel()));
+        } else {
+            LOG.warn("TLS handshake with {} failed: {}", Endpoints.clientAddress(ctx.channel()), describe(root));
+        }
         ctx.close();
     }
 
@@ -54,8 +63,6 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private static String describe(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
             return "the client does not speak TLS";
-        } else if (cause instanceof IOException && cause.getMessage() == null) {
-            return "the client closed the connection";
         } else if (cause instanceof SslHandshakeTimeoutException) {
             return cause.getMessage() + ". If this is the Java client with useNio(), see docs/operating/clients.md";
         }

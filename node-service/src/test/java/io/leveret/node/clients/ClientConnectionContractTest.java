@@ -3,6 +3,8 @@ package io.leveret.node.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.model.Networks;
+import io.leveret.node.LoggedLines;
 import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.amqp.server.MemoryBroker;
 import io.leveret.node.amqp.server.RawClient;
@@ -25,11 +27,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,11 +45,13 @@ class ClientConnectionContractTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int MAX_CONNECTIONS = 2;
     private static final String QUEUE = "q";
+    private static final String BALANCER = "127.0.0.9";
 
     private final int port = FreePorts.choose(1).get(0);
     private final List<Socket> sockets = new ArrayList<>();
     private Listener listener;
     private SelfSignedTls tls;
+    private Networks proxies;
     private MemoryBroker broker;
     private ConnectionRegistry registry;
 
@@ -223,6 +229,66 @@ class ClientConnectionContractTest {
         assertThat(after.sentFrames() - before.sentFrames()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void healthChecksLeaveNoTrace(Listener on) throws Exception {
+        start(on);
+
+        assertHealthChecksLeaveNoTrace("");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void healthChecksWithTheProxyProtocolLeaveNoTrace(Listener on) throws Exception {
+        proxies = new Networks(BALANCER);
+        start(on);
+
+        assertHealthChecksLeaveNoTrace("\r\n\r\n\0\r\nQUIT\n \0\0\0");
+    }
+
+    private void assertHealthChecksLeaveNoTrace(String proxyHeader) throws Exception {
+        try (LoggedLines log = new LoggedLines()) {
+            for (HealthCheck check : HealthCheck.values()) {
+                runHealthCheck(check, proxyHeader).close();
+                reset(runHealthCheck(check, proxyHeader));
+            }
+            open(0); // one client on each event loop, which has then handled the checks
+            open(0);
+
+            assertThat(log.has(BALANCER + ":")).as("a health check is logged").isFalse();
+            // Events come only from logins and registered connections.
+            assertThat(registry.churn()).isEqualTo(new ConnectionRegistry.Churn(2, 0, 2, 0));
+            assertThat(broker.authenticator.attempts().protocols()).allMatch(row -> row.failed() == 0);
+        }
+    }
+
+    /** The last step of a load balancer's health check. */
+    private enum HealthCheck {
+        TCP_CONNECT,
+        PROXY_HEADER,
+        TLS_HANDSHAKE,
+        PROTOCOL_HEADER
+    }
+
+    private Socket runHealthCheck(HealthCheck lastStep, String proxyHeader) throws IOException {
+        Socket tcp = new Socket(LOOPBACK, port, InetAddress.getByName(BALANCER), 0);
+        tcp.setSoTimeout(60_000);
+        if (lastStep != HealthCheck.TCP_CONNECT) {
+            tcp.getOutputStream().write(proxyHeader.getBytes(StandardCharsets.US_ASCII));
+        }
+        Socket socket = tcp;
+        if (listener.usesTls && (lastStep == HealthCheck.TLS_HANDSHAKE || lastStep == HealthCheck.PROTOCOL_HEADER)) {
+            socket = tls.context().getSocketFactory().createSocket(tcp, LOOPBACK.getHostAddress(), port, true);
+            ((SSLSocket) socket).startHandshake();
+        }
+        if (lastStep == HealthCheck.PROTOCOL_HEADER && listener.isAmqp()) {
+            new RawClient(socket).raw("414d515000000901").next();
+        } else if (lastStep == HealthCheck.PROTOCOL_HEADER && listener.isWebSocket()) {
+            new WebSocketTunnel(socket, "/ws");
+        }
+        return tcp;
+    }
+
     @AfterEach
     void everythingIsReleased() throws IOException {
         for (Socket socket : sockets) {
@@ -238,8 +304,9 @@ class ClientConnectionContractTest {
         listener = on;
         tls = on.usesTls ? new SelfSignedTls() : null;
         TlsConfig tlsConfig = on.usesTls ? tls.on(port) : null;
-        ListenerSettings settings =
-                new ListenerSettings().withLimits(2047, new ServerLimits(MAX_CONNECTIONS, -1, 1 << 20, Long.MAX_VALUE));
+        ListenerSettings settings = new ListenerSettings()
+                .withLimits(2047, new ServerLimits(MAX_CONNECTIONS, -1, 1 << 20, Long.MAX_VALUE))
+                .withProxies(proxies);
         if (on.isAmqp()) {
             broker = new MemoryBroker(2, on.usesTls ? 0 : port, defaults -> settings.withTls(tlsConfig));
         } else {
@@ -250,9 +317,9 @@ class ClientConnectionContractTest {
                             config,
                             plain,
                             tlsConfig,
-                            null,
+                            proxies,
                             new WebSocketConfig("/ws", Framing.TEXT, 1 << 20, Set.of(), false))
-                    : new StompProtocol(config, plain, tlsConfig, null, 1 << 20, false, false);
+                    : new StompProtocol(config, plain, tlsConfig, proxies, 1 << 20, false, false);
             broker = new MemoryBroker(2, 0, defaults -> settings, protocol);
         }
         registry = broker.server.connections();

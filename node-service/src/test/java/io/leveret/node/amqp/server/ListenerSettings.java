@@ -34,7 +34,7 @@ public final class ListenerSettings {
         return this;
     }
 
-    ListenerSettings withProxies(Networks trusted) {
+    public ListenerSettings withProxies(Networks trusted) {
         proxies = trusted;
         return this;
     }
