@@ -190,7 +190,8 @@ public abstract class ClientConnection implements ClientLogin.Client {
         timeout = newDrainTimeout(onTimeout);
     }
 
-    protected final void cancelTimeout() {
+    @Override
+    public final void cancelTimeout() {
         timeout.cancel();
     }
 

@@ -68,6 +68,9 @@ public final class ClientLogin {
         void refuse(Rejection kind, String reason);
 
         void onLoginError(Throwable failure);
+
+        /** Cancels the login timeout, so that it cannot cut a delayed response short. */
+        void cancelTimeout();
     }
 
     ClientLogin(ClientServer server, Client client) {
@@ -120,6 +123,7 @@ public final class ClientLogin {
         } else if (cause instanceof BackendUnavailableException) {
             // Delay the response only after earlier login failures, to slow down password guessing.
             Runnable respond = () -> client.refuse(Rejection.OVERLOADED, String.valueOf(cause.getMessage()));
+            client.cancelTimeout();
             loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
             client.refuse(Rejection.OVERLOADED, String.valueOf(cause.getMessage()));

@@ -11,6 +11,7 @@ import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.Authorizer;
+import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.ChainLink;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginResult;
@@ -86,13 +87,17 @@ class StompConnectionTest extends StompFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"login:guest, Access refused", "a:b, Missing login"})
+    @CsvSource({"login:guest, Access refused", "a:b, Missing login", "login:outage, ldap"})
     void aFailedLoginIsDelayedEvenBeyondTheLoginTimeout(String header, String words) throws Exception {
         protocol = plain(new StompConfig(null, null, "/", "amq.topic", true, Duration.ofSeconds(3), 0));
+        if (header.equals("login:outage")) {
+            useExternalBackend(() -> Account.NEVER);
+        }
         LoginThrottle throttle = broker().authenticator.throttle();
         InetAddress address = InetAddress.getLoopbackAddress();
         while (throttle.delayNanos("guest", address, System.nanoTime()) < TimeUnit.SECONDS.toNanos(4)) {
             throttle.recordFailure("guest", address, System.nanoTime());
+            throttle.recordFailure("outage", address, System.nanoTime());
         }
         long start = System.nanoTime();
         StompClient client = socket();
@@ -126,7 +131,7 @@ class StompConnectionTest extends StompFixture {
         assertThat(listed().protocol()).isEqualTo("STOMP 1.2");
     }
 
-    /** Accepts every user, and allows every resource not named secret. Always responds asynchronously. */
+    /** Accepts every user but outage, and allows every resource not named secret. Responds asynchronously. */
     private record SlowBackend(LongSupplier expiresAtMillis) implements AuthBackend, Authorizer {
         private static <T> CompletionStage<T> later(T answer) {
             return CompletableFuture.supplyAsync(
@@ -140,6 +145,9 @@ class StompConnectionTest extends StompFixture {
 
         @Override
         public CompletionStage<LoginResult> authenticate(String user, byte[] password, Consumer<String> notes) {
+            if (user.equals("outage")) {
+                return CompletableFuture.failedStage(new BackendUnavailableException(LDAP, "the server is down"));
+            }
             return later(new LoginResult.Accepted(
                     new Account(new UserName(user), List.of(), expiresAtMillis.getAsLong(), List.of())));
         }
