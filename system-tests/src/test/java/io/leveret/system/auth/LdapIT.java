@@ -42,7 +42,8 @@ class LdapIT {
             {topic_access_query, {for, [
               {permission, write, {match, "${routing_key}", "^${username}[.]"}},
               {permission, read, {'not', {equals, "${routing_key}", "#"}}}]}},
-            {tag_queries, [{administrator, {in_group, "cn=admins,GROUPS"}},
+            {tag_queries, [{administrator, {'or', [{in_group, "cn=admins,GROUPS"},
+                                                   {equals, "${username}@${vhost}", "bob@shop"}]}},
                            {monitoring, {in_group, "cn=monitors,GROUPS", "uniqueMember"}},
                            {policymaker, {in_group, "cn=gone,GROUPS"}},
                            {management, {'not', {equals, "${username}", "eve"}}}]}""";
@@ -107,11 +108,13 @@ class LdapIT {
                 AccessComparison both = AccessComparison.start(
                         "ldap",
                         files("auth_backends.1 = internal\nauth_backends.2 = ldap\n" + slapd.settings(), BY_GROUP)
+                                .withVariable("LEVERET_AUTH_RECHECK_SECONDS", "2")
                                 .withObjectsOf(PROBES),
                         true)) {
             assertAll(
                     () -> compareMembers(both),
                     () -> compareOddNames(both),
+                    () -> compareTagsByVhost(both),
                     () -> refusesWrongAndEmptyPasswords(both, slapd),
                     () -> explainsWithDnAndGroups(both.leveret()),
                     () -> aRemovedMemberLosesItsRights(both.leveret(), slapd),
@@ -134,6 +137,15 @@ class LdapIT {
         assertThat(both.compare("guest", "guest", PROBES))
                 .contains("tag administrator", "bind / orders amq.topic #")
                 .doesNotContain("vhost shop");
+    }
+
+    private static void compareTagsByVhost(AccessComparison both) throws Exception {
+        List<Probe> probes = List.of(
+                Probe.get("/api/vhosts/shop/permissions"),
+                Probe.get("/api/vhosts/other/permissions"),
+                Probe.get("/api/permissions"));
+        assertThat(both.compare("bob", Slapd.password("bob"), probes))
+                .containsExactly("GET /api/vhosts/shop/permissions");
     }
 
     private static void compareOddNames(AccessComparison both) throws Exception {
