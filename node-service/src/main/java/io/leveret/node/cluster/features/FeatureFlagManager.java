@@ -60,7 +60,10 @@ public final class FeatureFlagManager implements AutoCloseable {
         store.addListener(listener);
     }
 
-    /** Completes when the cluster metadata lists this node's features and zone, shortly after it is marked live. */
+    /**
+     * Completes when the cluster metadata lists this node's features and zone, shortly after it is marked live, and the
+     * flags that all members support are enabled. The definitions that a node loads at startup may need them.
+     */
     public CompletionStage<?> whenAnnounced() {
         return announced;
     }
@@ -68,10 +71,10 @@ public final class FeatureFlagManager implements AutoCloseable {
     private long step() {
         FeatureFlags flags = new FeatureFlags(store.cluster());
         ClusterNode localNode = flags.image().node(store.localNode());
-        if (localNode != null && localNode.boot() == store.boot() && flags.isAnnounced(localNode.name(), zone)) {
+        List<DefinitionChange> changes = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
+        if (localNode != null && localNode.boot() == store.boot() && changes.isEmpty()) {
             announced.complete(true);
         }
-        List<DefinitionChange> changes = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
         if (!changes.isEmpty() && pendingProposals.isDone()) {
             pendingProposals = CompletableFuture.allOf(changes.stream()
                     .map(change ->
