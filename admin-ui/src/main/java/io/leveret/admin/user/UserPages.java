@@ -44,6 +44,11 @@ class UserPages {
             return user.name();
         }
 
+        /** Whether only the CLI can change or delete the user. */
+        public boolean isLocked() {
+            return user.tags().contains(UserView.PROTECTED_TAG);
+        }
+
         /** Whether the user has no password and therefore cannot log in with one. */
         public boolean isWithoutPassword() {
             return user.passwordHash().isEmpty();

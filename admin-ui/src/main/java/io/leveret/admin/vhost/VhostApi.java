@@ -72,6 +72,18 @@ class VhostApi {
         return ApiResponses.of(commands.apply(VhostMutations.delete(vhost)));
     }
 
+    @PostMapping("/vhosts/{vhost}/deletion/protection")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    ResponseEntity<Object> protect(@PathVariable String vhost) {
+        return ApiResponses.of(commands.apply(VhostMutations.setProtection(vhost, true)));
+    }
+
+    @DeleteMapping("/vhosts/{vhost}/deletion/protection")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    ResponseEntity<Object> unprotect(@PathVariable String vhost) {
+        return ApiResponses.of(commands.apply(VhostMutations.setProtection(vhost, false)));
+    }
+
     /** Exists for RabbitMQ compatibility. Only checks that the node is up, as every vhost runs on every node. */
     @PostMapping("/vhosts/{vhost}/start/{node}")
     @RequiresTag(Tag.ADMINISTRATOR)

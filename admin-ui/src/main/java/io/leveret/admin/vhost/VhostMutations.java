@@ -18,6 +18,15 @@ final class VhostMutations {
         return Mutation.put(KIND, vhost, vhost, path(vhost), declaration);
     }
 
+    static Mutation setProtection(String vhost, boolean isEnabled) {
+        return Mutation.action(
+                isEnabled ? "protect" : "unprotect",
+                new Mutation.Subject(KIND, vhost, vhost, path(vhost)),
+                isEnabled ? "POST" : "DELETE",
+                path(vhost).plus("deletion", "protection"),
+                null);
+    }
+
     static Mutation delete(String vhost) {
         return Mutation.delete(KIND, vhost, vhost, path(vhost));
     }

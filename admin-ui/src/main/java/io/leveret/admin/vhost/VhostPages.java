@@ -6,8 +6,10 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.VhostDeclaration;
 import io.leveret.model.view.VhostView;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The Admin &gt; Virtual hosts page, which lists, creates and deletes vhosts. */
+/** The Admin &gt; Virtual hosts page, which lists, creates, protects and deletes vhosts. */
 @Page
 class VhostPages {
     private final BrokerQueries queries;
@@ -55,6 +57,18 @@ class VhostPages {
                 }
                 commands.apply(VhostMutations.delete(name));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is deleted with all its contents.");
+            } else if ("protect".equals(fields.get("do"))) {
+                commands.apply(VhostMutations.setProtection(name, true));
+                flash.addFlashAttribute("done", "Virtual host " + name + " is protected from deletion.");
+            } else if ("unprotect".equals(fields.get("do"))) {
+                Confirmation.of(
+                                "Remove the deletion protection of " + name + "?",
+                                "Any administrator can then delete this virtual host with all its messages.",
+                                "Remove protection",
+                                Paths.vhost(name))
+                        .requireConfirmed(fields);
+                commands.apply(VhostMutations.setProtection(name, false));
+                flash.addFlashAttribute("done", "Virtual host " + name + " is no longer protected from deletion.");
             } else {
                 commands.apply(VhostMutations.save(
                         name, new VhostDeclaration(fields.getOrDefault("description", ""), null, null, null)));
@@ -63,6 +77,6 @@ class VhostPages {
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());
         }
-        return "redirect:/vhosts";
+        return "redirect:" + Paths.returnPath(fields, name, "/vhosts");
     }
 }

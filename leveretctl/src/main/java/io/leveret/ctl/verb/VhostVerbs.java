@@ -1,5 +1,6 @@
 package io.leveret.ctl.verb;
 
+import java.util.stream.Stream;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
@@ -17,8 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for vhosts and their limits. */
 final class VhostVerbs {
-    private static final Set<String> COLUMNS =
-            Set.of("name", "description", "tags", "default_queue_type", "tracing", "cluster_state");
+    private static final Set<String> COLUMNS = Set.of(
+            "name", "description", "tags", "default_queue_type", "tracing", "cluster_state", "protected_from_deletion");
     private static final List<String> LIMITS = List.of("max-connections", "max-queues");
 
     private static final Option[] METADATA_OPTIONS = {
@@ -32,6 +33,27 @@ final class VhostVerbs {
     private VhostVerbs() {}
 
     static List<Verb> all() {
+        return Stream.concat(commonVerbs().stream(), protectionVerbs().stream()).toList();
+    }
+
+    private static List<Verb> protectionVerbs() {
+        return List.of(
+                Verb.of(
+                                "enable_vhost_deletion_protection",
+                                Group.VHOSTS,
+                                "Protects a virtual host from deletion",
+                                call -> setProtection(call, "POST", "Protecting virtual host \"%s\" from removal"))
+                        .withArguments("<vhost>"),
+                Verb.of(
+                                "disable_vhost_deletion_protection",
+                                Group.VHOSTS,
+                                "Allows a virtual host to be deleted again",
+                                call -> setProtection(
+                                        call, "DELETE", "Removing deletion protection from virtual host \"%s\""))
+                        .withArguments("<vhost>"));
+    }
+
+    private static List<Verb> commonVerbs() {
         return List.of(
                 Verb.of(
                                 "restart_vhost",
@@ -120,8 +142,19 @@ final class VhostVerbs {
 
     private static void delete(Invocation call) {
         call.announce("Deleting vhost \"" + call.arg(0) + "\" ...");
-        call.request("DELETE", PercentEncoding.path("vhosts", call.arg(0)), null)
-                .bodyOrThrow(CtlException.noVhost(call.arg(0)));
+        Response response = call.request("DELETE", PercentEncoding.path("vhosts", call.arg(0)), null);
+        if (response.status() == 412) {
+            throw CtlException.error(CtlException.DATA_ERROR, response.reason());
+        }
+        response.bodyOrThrow(CtlException.noVhost(call.arg(0)));
+    }
+
+    private static void setProtection(Invocation call, String method, String progress) {
+        String path = PercentEncoding.path("vhosts", call.arg(0));
+        Response existing = call.request("GET", path + "?disable_stats=true", null);
+        call.printInfo(progress.replace("%s", call.arg(0)) + " by updating its metadata...");
+        existing.bodyOrThrow(CtlException.noVhost(call.arg(0)));
+        call.call(method, path + "/deletion/protection", null);
     }
 
     private static void trace(Invocation call, boolean isEnabled) {

@@ -169,8 +169,8 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     /**
-     * Returns the definitions to add locally. Omits federation names and external users' stored permissions until their
-     * feature flags are enabled, because nodes of release 1.0.0 cannot read them.
+     * Returns the definitions to add locally. Omits federation names, deletion protection and external users' stored
+     * permissions until their feature flags are enabled, because older nodes cannot read them.
      */
     private List<DefinitionChange> additions(Set<UserName> users) {
         List<DefinitionChange> additions = new ArrayList<>(desired.additions(localImage(), users));
@@ -178,13 +178,14 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
             additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
         }
-        if (!flags.isEnabled(Feature.STANDBY_VERIFY)) {
-            VhostSettings active = desired.image().vhostSettings(local.name());
-            VhostSettings compatible = new VhostSettings(active.isTraced(), active.defaultQueueType());
-            if (additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
-                    && !compatible.equals(localImage().vhostSettings(local.name()))) {
-                additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatible));
-            }
+        VhostSettings active = desired.image().vhostSettings(local.name());
+        VhostSettings compatible = active.withFederationName(
+                        flags.isEnabled(Feature.STANDBY_VERIFY) ? active.federationName() : null)
+                .withProtection(active.isProtected() && flags.isEnabled(Feature.VHOST_PROTECTION));
+        if (!compatible.equals(active)
+                && additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
+                && !compatible.equals(localImage().vhostSettings(local.name()))) {
+            additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatible));
         }
         return additions;
     }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
 import io.leveret.model.VhostName;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.server.ControlFixture;
 import java.util.List;
@@ -54,6 +56,28 @@ class CopiedDefinitionsTest extends TwoClusters {
         assertThat(get(second, "/queues/$"))
                 .as("an exclusive queue does not follow")
                 .isEmpty();
+    }
+
+    @Test
+    void deletionProtectionFollowsOnceAllPassiveNodesSupportIt() {
+        first.define(FeatureFlags.changeToEnable(Feature.VHOST_PROTECTION.flag()));
+        ok(first, "POST", "/vhosts/$/deletion/protection", "");
+        ok(first, "PUT", "/vhosts/$", "{'default_queue_type':'quorum'}");
+        follow(second, first);
+        assertThat(get(second, "/vhosts/$").path("metadata").toString())
+                .contains("quorum")
+                .doesNotContain("protected_from_deletion");
+
+        second.define(FeatureFlags.changeToEnable(Feature.VHOST_PROTECTION.flag()));
+        await().atMost(SOON)
+                .until(() ->
+                        get(second, "/vhosts/$").path("protected_from_deletion").asBoolean());
+        ControlFixture.expect(412, ask(second, "DELETE", "/vhosts/$", ""));
+        ControlFixture.expect(400, "is passive", ask(second, "DELETE", "/vhosts/$/deletion/protection", ""));
+
+        ok(first, "DELETE", "/vhosts/$/deletion/protection", "");
+        caughtUp(second);
+        ok(second, "DELETE", "/vhosts/$", "");
     }
 
     @Test

@@ -106,6 +106,24 @@ class NodeProcessTest {
     }
 
     @Test
+    void theFirstStartEnablesTheFeatureFlagsThatItsDefinitionsNeed(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("definitions.json"),
+                "{\"vhosts\": [{\"name\": \"ledger\", \"metadata\": {\"protected_from_deletion\": true}}]}");
+        NodeConfig config = alone(directory.resolve("data"), Map.of("LEVERET_LOAD_DEFINITIONS", file.toString()));
+        NodeProcess process = new NodeProcess(config, (what, cause) -> {}, "1", null, isReady -> {});
+        for (int start = 1; start <= 2; start++) {
+            process.startBroker();
+            DefinitionsImage image = process.context().store().image();
+            process.stopBroker();
+            assertThat(image.vhostSettings(new VhostName("ledger")).isProtected())
+                    .as("start %d", start)
+                    .isTrue();
+            Files.writeString(file, "{}");
+        }
+    }
+
+    @Test
     void aStandbyStartsWithTheSameDefinitionsWhenTheOwnerStops(@TempDir Path directory) throws Exception {
         Queue<String> fatal = new ConcurrentLinkedQueue<>();
         Queue<Boolean> readiness = new ConcurrentLinkedQueue<>();

@@ -12,6 +12,9 @@ public record UserView(
         List<String> tags,
         Map<String, Integer> limits)
         implements Named {
+    /** A user with this tag can be changed or deleted only with the CLI, or by an import. */
+    public static final String PROTECTED_TAG = "protected";
+
     @Override
     public String toString() {
         return "UserView[" + name + ", tags=" + tags + "]";

@@ -32,10 +32,23 @@ public record VhostView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats)
         implements Named {
 
-    /** Repeats vhost fields for clients that expect them under {@code metadata}. The queue type is absent if unset. */
+    @JsonProperty(value = "protected_from_deletion", access = JsonProperty.Access.READ_ONLY)
+    public boolean isProtectedFromDeletion() {
+        // A node of an early release sends no metadata.
+        return metadata != null && Boolean.TRUE.equals(metadata.isProtected());
+    }
+
+    /** Repeats vhost fields for clients that expect them under {@code metadata}. The last two are absent if unset. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Metadata(
             String description,
             List<String> tags,
-            @JsonProperty("default_queue_type") @Nullable String defaultQueueType) {}
+            @JsonProperty("default_queue_type") @Nullable String defaultQueueType,
+
+            @JsonProperty("protected_from_deletion") @Nullable
+            Boolean isProtected) {
+        public Metadata(String description, List<String> tags, @Nullable String defaultQueueType) {
+            this(description, tags, defaultQueueType, null);
+        }
+    }
 }

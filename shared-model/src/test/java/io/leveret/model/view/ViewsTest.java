@@ -57,9 +57,9 @@ class ViewsTest {
                     "queue_created",
                     "queue_deleted"));
 
-    /** Fields that Leveret adds, for the copies of queues and the roles of nodes. */
-    private static final Set<String> ADDED =
-            Set.of("replication", "role", "version", "raft_leader", "paused", "leaders", "mirrors");
+    /** Fields that Leveret adds, for the copies of queues, the roles of nodes and the protection of vhosts. */
+    private static final Set<String> ADDED = Set.of(
+            "replication", "role", "version", "raft_leader", "paused", "leaders", "mirrors", "protected_from_deletion");
 
     static Stream<Arguments> views() {
         return Stream.of(

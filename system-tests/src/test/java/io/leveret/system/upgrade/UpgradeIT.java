@@ -227,6 +227,8 @@ class UpgradeIT {
                     .contains(Cluster.name(3))
                     .doesNotContain(Cluster.name(2));
         }
+        assertThat(cluster.ctl(1, "enable_vhost_deletion_protection", "/").err())
+                .contains("vhost_protection is disabled");
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);

@@ -40,6 +40,12 @@ final class AccessRules {
         if (!edit.vhosts.containsKey(vhost)) {
             return vhostNotFound(vhost);
         }
+        VhostSettings settings = edit.internal.vhostSettings().get(vhost);
+        if (settings != null && settings.isProtected()) {
+            return Outcome.refused(
+                    RefusalKind.PRECONDITION_FAILED,
+                    "vhost '" + vhost + "' is protected from deletion. Run disable_vhost_deletion_protection first");
+        }
         edit.deleteVhost(vhost);
         return Outcome.DELETED;
     }

@@ -34,6 +34,7 @@ final class InternalStateCodec {
     private static final String TRACING = "tracing";
     private static final String QUEUE_TYPE = "default-queue-type";
     private static final String FEDERATION_NAME = "federation-name";
+    private static final String PROTECTED = "protected-from-deletion";
     private static final String VERSION = "version";
     private static final String BOOT = "boot";
     private static final String FEATURES = "features";
@@ -135,6 +136,9 @@ final class InternalStateCodec {
         }
         if (settings.federationName() != null) {
             value.put(FEDERATION_NAME, settings.federationName());
+        }
+        if (settings.isProtected()) {
+            value.put(PROTECTED, true);
         }
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
     }
@@ -245,7 +249,8 @@ final class InternalStateCodec {
         return new VhostSettings(
                 Boolean.TRUE.equals(value.get(TRACING)),
                 value.get(QUEUE_TYPE) instanceof String type ? type : null,
-                value.get(FEDERATION_NAME) instanceof String name ? name : null);
+                value.get(FEDERATION_NAME) instanceof String name ? name : null,
+                Boolean.TRUE.equals(value.get(PROTECTED)));
     }
 
     private static Release decodeRelease(Map<?, ?> value) {

@@ -12,6 +12,7 @@ import io.leveret.node.broker.auth.TopicPattern;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.access.PermissionResource;
@@ -54,6 +55,8 @@ final class AccessImportPlanner {
         // One vhost at a time, because a vhost's default permissions may refer to a user created for an earlier one.
         file.entries("vhosts")
                 .forEach(vhostEntry -> plan.planEach(List.of(vhostEntry), entry -> addDefaults(entry, before)));
+        // After the defaults, which replace a new vhost's settings.
+        plan.planEach(file.entries("vhosts"), this::planProtection);
         plan.planLastWins(file.entries("permissions"), this::planPermission);
         plan.planLastWins(file.entries("topic_permissions"), this::planTopicPermission);
         plan.planEach(file.entries("vhosts"), entry -> {
@@ -82,7 +85,12 @@ final class AccessImportPlanner {
             entry.refuseField("limits", String.join("; ", errors));
             return;
         }
-        plan.add(entry, new DefinitionChange.PutUser(reuseStoredHash(user, entry.optionalString("password"))));
+        UserDefinition existing = plan.image().user(name);
+        UserDefinition imported = reuseStoredHash(user, entry.optionalString("password"));
+        plan.add(entry, new DefinitionChange.PutUser(imported));
+        if (UserResource.isProtected(existing) && !imported.equals(existing)) {
+            entry.addNote("the import replaces this user, although it has the tag protected");
+        }
         limits.forEach(
                 (limit, value) -> plan.addUpdate(entry, new DefinitionChange.SetUserLimit(name, limit, (Long) value)));
         user.tags().forEach(tag -> warnIfMistyped(entry, tag));
@@ -103,7 +111,7 @@ final class AccessImportPlanner {
                 .toLowerCase(Locale.ROOT)
                 .replaceAll("[^a-z]", "");
         if (!normalized.equals(tag)
-                && normalized.matches("administrator|monitoring|policymaker|management|impersonator")) {
+                && normalized.matches("administrator|monitoring|policymaker|management|impersonator|protected")) {
             entry.addNote("the tag '" + tag + "' grants nothing. Did you mean " + normalized + "?");
         }
     }
@@ -164,6 +172,26 @@ final class AccessImportPlanner {
         initializer.initialChanges(name, user -> plan.image().user(user) != null, random).stream()
                 .filter(change -> !(hasType && change instanceof DefinitionChange.SetVhostSettings))
                 .forEach(change -> plan.addUpdate(entry, change));
+    }
+
+    /** Plans a vhost's deletion protection. If the entry does not mention it, it is kept. */
+    private void planProtection(ImportEntry entry) {
+        VhostName name = new VhostName(entry.addressableName());
+        JsonNode field = vhostField(entry, "protected_from_deletion");
+        VhostSettings settings = plan.image().vhostSettings(name);
+        String flag = Feature.VHOST_PROTECTION.flag();
+        if (!field.isBoolean()) {
+            if (!field.isMissingNode() && !field.isNull()) {
+                entry.addNote("protected_from_deletion has no effect, because it is neither true nor false");
+            }
+        } else if (field.booleanValue()
+                && !plan.image().internal().featureFlags().contains(flag)) {
+            entry.addNote("it is not protected from deletion, because the feature flag " + flag
+                    + " is disabled. Import the file again when all nodes run this release");
+        } else if (field.booleanValue() != settings.isProtected()) {
+            plan.addUpdate(
+                    entry, new DefinitionChange.SetVhostSettings(name, settings.withProtection(field.booleanValue())));
+        }
     }
 
     /** Reads a vhost field from the top level (RabbitMQ's HTTP export) or from {@code metadata} (its CLI export). */

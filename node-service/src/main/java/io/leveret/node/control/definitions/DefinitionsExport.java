@@ -16,9 +16,9 @@ import io.leveret.model.view.DefinitionsView.ExportedQueue;
 import io.leveret.model.view.DefinitionsView.ExportedVhost;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.PolicyView;
-import io.leveret.model.view.VhostView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.access.PermissionResource;
 import io.leveret.node.control.resource.access.UserResource;
@@ -26,6 +26,7 @@ import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.resource.broker.ParameterResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
+import io.leveret.node.control.resource.broker.VhostResource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -55,8 +56,7 @@ public final class DefinitionsExport {
                         .map(user -> UserResource.view(user, image))
                         .toList(),
                 image.vhosts().values().stream()
-                        .map(vhost ->
-                                export(vhost, image.vhostSettings(vhost.name()).defaultQueueType()))
+                        .map(vhost -> export(vhost, image.vhostSettings(vhost.name())))
                         .toList(),
                 PermissionResource.listAll(image),
                 PermissionResource.listAllTopics(image),
@@ -107,13 +107,13 @@ public final class DefinitionsExport {
         return list;
     }
 
-    private static ExportedVhost export(VhostDefinition vhost, @Nullable String queueType) {
+    private static ExportedVhost export(VhostDefinition vhost, VhostSettings settings) {
         return new ExportedVhost(
                 vhost.name().value(),
                 vhost.description(),
                 vhost.tags(),
-                queueType,
-                new VhostView.Metadata(vhost.description(), vhost.tags(), queueType));
+                settings.defaultQueueType(),
+                VhostResource.metadata(vhost, settings));
     }
 
     private static ParameterView export(ParameterDefinition parameter) {

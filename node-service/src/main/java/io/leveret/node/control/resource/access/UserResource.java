@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Routes for users and their limits. */
@@ -86,6 +87,22 @@ public final class UserResource {
         return HandlerResponse.ok(view(user, image));
     }
 
+    /** Whether the user exists and has the tag that protects it from changes through the admin. */
+    public static boolean isProtected(@Nullable UserDefinition user) {
+        return user != null && user.tags().contains(UserView.PROTECTED_TAG);
+    }
+
+    /** Rejects the request if the user is protected. As in RabbitMQ 4, the CLI is exempt. */
+    private UserName requireUnprotected(ControlRequest request, String name) {
+        UserName user = name(name);
+        if (request.login() != null
+                && isProtected(resources.cluster().image().definitions().user(user))) {
+            throw ControlApiException.badRequest("user '" + user + "' has the tag " + UserView.PROTECTED_TAG
+                    + ", so only the CLI can change or delete it");
+        }
+        return user;
+    }
+
     private HandlerResponse put(ControlRequest request) {
         JsonNode body = request.json();
         if (!body.has("tags")) {
@@ -93,7 +110,7 @@ public final class UserResource {
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
         UserDefinition user = parseUser(
-                name(request.pathParam("user")),
+                requireUnprotected(request, request.pathParam("user")),
                 body,
                 algorithm,
                 resources.context().randomness());
@@ -136,12 +153,13 @@ public final class UserResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        return resources.submitAndRespond(request, new DefinitionChange.DeleteUser(name(request.pathParam("user"))));
+        UserName user = requireUnprotected(request, request.pathParam("user"));
+        return resources.submitAndRespond(request, new DefinitionChange.DeleteUser(user));
     }
 
     private HandlerResponse bulkDelete(ControlRequest request) {
         List<UserName> names = new ArrayList<>();
-        request.requiredField("users").forEach(user -> names.add(name(user.asString(""))));
+        request.requiredField("users").forEach(user -> names.add(requireUnprotected(request, user.asString(""))));
         DefinitionsImage image = resources.cluster().image().definitions();
         for (UserName user : names) {
             if (image.user(user) == null) {

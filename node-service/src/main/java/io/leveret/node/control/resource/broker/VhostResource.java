@@ -15,6 +15,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -55,6 +56,8 @@ public final class VhostResource {
                 .add("GET", "vhosts/{vhost}", this::get)
                 .add("PUT", "vhosts/{vhost}", this::put)
                 .add("DELETE", "vhosts/{vhost}", this::delete)
+                .add("POST", "vhosts/{vhost}/deletion/protection", request -> setProtection(request, true))
+                .add("DELETE", "vhosts/{vhost}/deletion/protection", request -> setProtection(request, false))
                 .add("GET", "vhost-limits", this::allLimits)
                 .add("GET", "vhost-limits/{vhost}", this::limitsOfVhost)
                 .add("PUT", "vhost-limits/{vhost}/{limit}", this::putLimit)
@@ -120,7 +123,7 @@ public final class VhostResource {
                 vhost.description(),
                 vhost.tags(),
                 Objects.requireNonNullElse(settings.defaultQueueType(), "undefined"),
-                new VhostView.Metadata(vhost.description(), vhost.tags(), settings.defaultQueueType()),
+                metadata(vhost, settings),
                 settings.isTraced(),
                 state,
                 totals == null ? null : totals.messages(),
@@ -134,6 +137,12 @@ public final class VhostResource {
                 isUnused ? null : Totals.sum(connections, ConnectionView::bytesSent),
                 isUnused ? null : Totals.sumRates(connections, ConnectionView::bytesSentRate),
                 stats.counts().isEmpty() ? null : stats);
+    }
+
+    /** Returns the {@code metadata} field of a vhost in listings and exports. */
+    public static VhostView.Metadata metadata(VhostDefinition vhost, VhostSettings settings) {
+        return new VhostView.Metadata(
+                vhost.description(), vhost.tags(), settings.defaultQueueType(), settings.isProtected() ? true : null);
     }
 
     private static MessageStats stats(VhostDefinition vhost, List<NodeReport> reports, List<QueueReport> queues) {
@@ -232,7 +241,23 @@ public final class VhostResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        return resources.submitAndRespond(request, new DefinitionChange.DeleteVhost(request.vhost()));
+        try {
+            return resources.submitAndRespond(request, new DefinitionChange.DeleteVhost(request.vhost()));
+        } catch (ControlApiException e) {
+            // Only a protected vhost is refused with 400, and RabbitMQ 4 responds to that with 412.
+            throw e.status() == 400 ? new ControlApiException(412, "precondition_failed", e.reason()) : e;
+        }
+    }
+
+    private HandlerResponse setProtection(ControlRequest request, boolean isEnabled) {
+        resources.requireWritable();
+        VhostName vhost = request.vhost();
+        VhostSettings current = resources.requireVhost(vhost).definitions().vhostSettings(vhost);
+        if (current.isProtected() != isEnabled) {
+            resources.requireFeature(Feature.VHOST_PROTECTION);
+            resources.submit(request, new DefinitionChange.SetVhostSettings(vhost, current.withProtection(isEnabled)));
+        }
+        return HandlerResponse.noContent();
     }
 
     static Map<String, Integer> limits(DefinitionsImage image, VhostName vhost) {
