@@ -53,7 +53,7 @@ class ConnectionApi {
 
     @GetMapping("/connections/username/{name}")
     Object connectionsOfUser(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.unpaged(request)
+        return ListQuery.of(request)
                 .apply(visibleConnections(request, user).stream()
                         .filter(connection -> connection.user().equals(name))
                         .map(connection -> new TrackedConnection(

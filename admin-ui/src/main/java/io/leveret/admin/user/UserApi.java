@@ -63,13 +63,14 @@ class UserApi {
     @GetMapping("/users")
     @RequiresTag(Tag.ADMINISTRATOR)
     Object users(HttpServletRequest request) {
-        return ListQuery.unpaged(request).apply(queries.list(ControlPath.of("users"), UserView.class));
+        return ListQuery.of(request).apply(queries.list(ControlPath.of("users"), UserView.class));
     }
 
     @GetMapping("/users/without-permissions")
     @RequiresTag(Tag.ADMINISTRATOR)
-    Object usersWithoutPermissions() {
-        return queries.list(ControlPath.of("users", "without-permissions"), UserView.class);
+    Object usersWithoutPermissions(HttpServletRequest request) {
+        return ListQuery.of(request)
+                .apply(queries.list(ControlPath.of("users", "without-permissions"), UserView.class));
     }
 
     @PostMapping("/users/bulk-delete")

@@ -44,6 +44,21 @@ class ToolRoutesTest extends AdminTest {
     }
 
     @Test
+    void everyListThatRabbitMqPagesIsPaged() throws Exception {
+        NODE.shows("/users/without-permissions", List.of());
+        String lists =
+                "users users/without-permissions vhosts exchanges exchanges/%2F queues queues/%2F queues/detailed"
+                        + " connections connections/username/guest channels";
+        for (String list : lists.split(" ", -1)) {
+            assertThat(call("GET", "/" + list + "?page=1&page_size=1", "").body())
+                    .as(list)
+                    .contains("\"page_count\":");
+        }
+        assertThat(call("GET", "/users?page=1&name=MO&columns=name", "").body())
+                .contains("\"items\":[{\"name\":\"mon\"}]", "\"total_count\":2");
+    }
+
+    @Test
     void aVhostNamedDetailedKeepsItsList() throws Exception {
         NODE.shows("/vhosts/detailed", Samples.vhost("detailed")).shows("/queues/detailed", List.of());
         try {
