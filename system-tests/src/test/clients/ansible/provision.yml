@@ -5,7 +5,6 @@
   tasks:
     - community.rabbitmq.rabbitmq_plugin:
         names: rabbitmq_management,rabbitmq_shovel
-        new_only: true
     - community.rabbitmq.rabbitmq_feature_flag:
         name: queue_backup
     - community.rabbitmq.rabbitmq_vhost:

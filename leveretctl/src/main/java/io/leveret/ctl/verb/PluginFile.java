@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of the optional plugins on this machine.
+ * The configuration of the plugins on this machine.
  *
  * @param path the {@code enabled_plugins} file that contains {@code listed}, or null if the node does not read one
  * @param enabledByEnv the optional plugins enabled by environment variables instead of the file
@@ -53,6 +54,33 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         all.addAll(Plugins.optionalAmong(listed));
         all.removeAll(disabledByEnv);
         return List.copyOf(all);
+    }
+
+    /**
+     * Returns the plugins that were enabled by name, rather than being built in or a dependency. Provisioning tools
+     * compare them with their own list. Without a file, nothing records the choice, so all enabled plugins count.
+     */
+    List<String> explicit() {
+        return Plugins.with(enabled()).stream()
+                .filter(plugin -> path == null || listed.contains(plugin) || enabledByEnv.contains(plugin))
+                .toList();
+    }
+
+    /**
+     * Adds built-in plugins to the file and removes others, which changes only what {@link #explicit} returns. A file
+     * that cannot be written therefore only causes a warning.
+     */
+    void recordBuiltIn(List<String> toAdd, List<String> toRemove, Invocation call) {
+        Set<String> updated = new LinkedHashSet<>(listed);
+        boolean isChanged = updated.addAll(toAdd);
+        isChanged |= updated.removeIf(toRemove::contains);
+        if (path != null && isChanged) {
+            try {
+                write(path, List.copyOf(updated));
+            } catch (IOException e) {
+                call.warn("Cannot write " + path + ": " + Causes.describe(e) + ". Built-in plugins run regardless.");
+            }
+        }
     }
 
     /** Enables and disables plugins, and saves any change. As in RabbitMQ, disabling STOMP disables Web STOMP. */
@@ -108,7 +136,6 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         }
     }
 
-    /** Overwrites the file in place instead of replacing it, because it may be bind-mounted into a container. */
     private void write(List<String> plugins) {
         if (path == null) {
             throw CtlException.error(
@@ -117,14 +144,19 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
                             + " is set. Start the node with LEVERET_STOMP=true or LEVERET_WEB_STOMP=true instead.");
         }
         try {
-            boolean isNew = !Files.exists(path);
-            Files.writeString(path, EnabledPlugins.text(plugins));
-            if (isNew) {
-                // The file is written by root, but must be readable by the node's user.
-                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
-            }
+            write(path, plugins);
         } catch (IOException e) {
             throw CtlException.error(CtlException.SOFTWARE, "Cannot write " + path + ": " + Causes.describe(e));
+        }
+    }
+
+    /** Overwrites the file in place instead of replacing it, because it may be bind-mounted into a container. */
+    private static void write(Path file, List<String> plugins) throws IOException {
+        boolean isNew = !Files.exists(file);
+        Files.writeString(file, EnabledPlugins.text(plugins));
+        if (isNew && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            // The file is written by root, but must be readable by the node's user.
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         }
     }
 }

@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The commands of rabbitmq-plugins. Plugins are built into Leveret, and most are always on, so enabling them succeeds
- * and disabling them fails. A node reads the optional plugins from {@code enabled_plugins} at startup.
+ * The commands of rabbitmq-plugins. Plugins are built into Leveret, and most are always on, so enabling or
+ * disabling them only edits {@code enabled_plugins}. A node reads the optional plugins from that file at startup.
  */
 final class PluginVerbs {
 
@@ -37,9 +37,9 @@ final class PluginVerbs {
                         .withOptions(
                                 Option.flag("--minimal", "Prints only the names")
                                         .withAlias("-m"),
-                                Option.flag("--enabled", "Lists only the enabled plugins")
+                                Option.flag("--enabled", "Lists only the explicitly enabled plugins")
                                         .withAlias("-E"),
-                                Option.flag("--implicitly-enabled", "As --enabled")
+                                Option.flag("--implicitly-enabled", "Lists all enabled plugins")
                                         .withAlias("-e"),
                                 Option.flag(
                                                 "--verbose",
@@ -68,9 +68,11 @@ final class PluginVerbs {
 
     private static void list(Invocation call) {
         String pattern = call.args().isEmpty() ? ".*" : call.arg(0);
-        List<String> enabled = Plugins.with(PluginFile.of(call).enabled());
+        PluginFile file = PluginFile.of(call);
+        List<String> enabled = Plugins.with(file.enabled());
+        List<String> explicit = file.explicit();
         List<String> running = fetchRunning(call);
-        List<String> names = (call.has("enabled") || call.has("implicitly-enabled") ? enabled : SUPPORTED)
+        List<String> names = (call.has("implicitly-enabled") ? enabled : call.has("enabled") ? explicit : SUPPORTED)
                 .stream().filter(name -> matchesPattern(name, pattern)).toList();
         call.printInfo("Listing plugins with pattern \"" + pattern + "\" ...");
         if (call.isJson()) {
@@ -79,7 +81,9 @@ final class PluginVerbs {
             var plugins = json.putArray("plugins");
             for (String name : names) {
                 ObjectNode plugin = plugins.addObject();
-                plugin.put("enabled", enabled.contains(name) ? "enabled" : "not_enabled");
+                plugin.put(
+                        "enabled",
+                        explicit.contains(name) ? "enabled" : enabled.contains(name) ? "implicit" : "not_enabled");
                 plugin.put("name", name).put("running", running.contains(name));
                 plugin.put("running_version", running.contains(name) ? RabbitMq.VERSION : null);
                 plugin.put("version", RabbitMq.VERSION);
@@ -99,7 +103,8 @@ final class PluginVerbs {
         call.printInfo(" |/");
         int width = names.stream().mapToInt(String::length).max().orElse(0);
         for (String name : names) {
-            String state = "[" + (enabled.contains(name) ? "E" : " ") + (running.contains(name) ? "*" : " ") + "] ";
+            String mark = explicit.contains(name) ? "E" : enabled.contains(name) ? "e" : " ";
+            String state = "[" + mark + (running.contains(name) ? "*" : " ") + "] ";
             call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
         }
     }
@@ -148,12 +153,23 @@ final class PluginVerbs {
         List<String> requested = pluginsToEnable(call);
         List<String> others = new ArrayList<>(OPTIONAL);
         others.removeAll(Plugins.optionalAmong(requested));
+        builtIn(PluginFile.of(call).listed()).stream()
+                .filter(name -> !requested.contains(name))
+                .forEach(others::add);
         change(call, requested, others);
     }
 
-    /** Validates the arguments and returns the optional plugins among them. */
+    private static List<String> builtIn(List<String> names) {
+        return names.stream().filter(Plugins.BUILT_IN::contains).toList();
+    }
+
+    private static List<String> optional(List<String> names) {
+        return names.stream().filter(OPTIONAL::contains).toList();
+    }
+
+    /** Validates the arguments and returns the plugins that they name. */
     private static List<String> pluginsToEnable(Invocation call) {
-        printHeader(call, "Enabling");
+        printHeader(call, "Enabling", true);
         String missing = call.args().stream()
                 .filter(name -> !SUPPORTED.contains(name))
                 .map(name -> ":" + name)
@@ -165,27 +181,18 @@ final class PluginVerbs {
                             + " list' shows what it has.");
         }
         boolean enablesAll = call.has("all") && PluginFile.of(call).path() != null;
-        return enablesAll
-                ? OPTIONAL
-                : call.args().stream().filter(OPTIONAL::contains).toList();
+        return enablesAll ? SUPPORTED : call.args();
     }
 
     private static void disable(Invocation call) {
-        printHeader(call, "Disabling");
-        List<String> builtIn = call.has("all")
-                ? Plugins.BUILT_IN
-                : call.args().stream().filter(Plugins.BUILT_IN::contains).toList();
-        if (!builtIn.isEmpty()) {
-            throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", builtIn));
-        }
-        change(call, List.of(), call.args().stream().filter(OPTIONAL::contains).toList());
+        List<String> names = call.has("all") ? SUPPORTED : call.args();
+        printHeader(call, "Disabling", names.isEmpty() || !builtIn(names).equals(names));
+        change(call, List.of(), names);
     }
 
-    private static void printHeader(Invocation call, String progressVerb) {
+    private static void printHeader(Invocation call, String progressVerb, boolean affectsNode) {
         // Require a running node only with --online, because Dockerfiles and installers enable plugins offline.
-        if (call.has("online")) {
+        if (affectsNode && call.has("online")) {
             call.client().get("/node");
         }
         call.printInfo(progressVerb + " plugins on node " + call.node() + ":");
@@ -194,11 +201,17 @@ final class PluginVerbs {
 
     private static void change(Invocation call, List<String> toAdd, List<String> toRemove) {
         PluginFile before = PluginFile.of(call);
-        PluginFile after = before.change(toAdd, toRemove);
+        PluginFile after = before.change(optional(toAdd), optional(toRemove));
+        after.recordBuiltIn(builtIn(toAdd), builtIn(toRemove), call);
         after.checkRemovedPluginsDisabled(before, call);
+        if (!builtIn(toRemove).isEmpty()) {
+            call.warn("These plugins are part of Leveret, so they keep running and their ports stay open: "
+                    + String.join(", ", builtIn(toRemove)));
+        }
         List<String> enabled = Plugins.with(after.enabled());
         boolean isChanged = !after.enabled().equals(before.enabled());
-        List<String> running = call.has("offline") || (toAdd.isEmpty() && !isChanged) ? List.of() : fetchRunning(call);
+        List<String> running =
+                call.has("offline") || (optional(toAdd).isEmpty() && !isChanged) ? List.of() : fetchRunning(call);
         boolean needsRestart = !running.isEmpty() && !running.equals(enabled);
         if (needsRestart) {
             call.warn("Restart the process of " + call.node() + " to apply " + after.path()

@@ -60,6 +60,9 @@ class ProvisioningIT {
         Path playbook = Cluster.HOME.resolve("system-tests/src/test/clients/ansible/provision.yml");
         Map<String, String> environment = new HashMap<>(cluster.commandEnvironment(1));
         environment.putAll(Map.of("LC_ALL", "C.UTF-8", "no_proxy", "localhost"));
+        environment.put(
+                "RABBITMQ_ENABLED_PLUGINS_FILE",
+                cluster.directory().resolve("enabled_plugins").toString());
         cluster.run(name, List.of(ANSIBLE, "-e", "http_port=" + cluster.adminPort(), playbook.toString()), environment);
         Process ansible = cluster.process(name);
         assertThat(ansible.waitFor(10, TimeUnit.MINUTES)).isTrue();
