@@ -131,7 +131,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 }
             }
         }
-        errors.add(0, node.isEmpty() ? "no node is available" : "node '" + node + "' is unknown or not responding");
+        errors.add(0, node.isEmpty() ? "no node is available" : "node '" + node + "' is unknown or unavailable");
         throw new BrokerUnavailableException(String.join("; ", errors));
     }
 

@@ -2,6 +2,7 @@ package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
@@ -12,10 +13,14 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -25,6 +30,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 class HealthApi {
     /** Response header that names the checked node. The body must stay identical to RabbitMQ's, for scripts. */
     private static final String NODE_HEADER = "Leveret-Node";
+
+    private static final String QUORUM_LEADERS = "/health/checks/quorum-queues-without-elected-leaders";
+    private static final ControlPath METADATA_STORE =
+            ControlPath.of("health", "checks", "metadata-store", "initialized");
 
     private final BrokerQueries queries;
     private final String localNode;
@@ -116,6 +125,8 @@ class HealthApi {
         }
         int adminPort = request.getLocalPort();
         if (Integer.parseInt(port) == adminPort) {
+            // The admin outlives its node's broker, but RabbitMQ's HTTP listener does not.
+            check(node, response, ControlPath.of("health", "checks", "virtual-hosts"));
             return Map.of("status", "ok", "port", adminPort);
         }
         return check(node, response, ControlPath.of("health", "checks", "port-listener", port));
@@ -125,6 +136,32 @@ class HealthApi {
     Object protocolListener(
             @PathVariable String protocol, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         return check(node, response, ControlPath.of("health", "checks", "protocol-listener", protocol));
+    }
+
+    @GetMapping("/health/checks/metadata-store/initialized")
+    Object metadataStore(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
+        return check(node, response, METADATA_STORE);
+    }
+
+    @GetMapping("/health/checks/metadata-store/initialized/with-data")
+    Object metadataStoreWithData(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
+        return check(node, response, METADATA_STORE.plus("with-data"));
+    }
+
+    @GetMapping({
+        QUORUM_LEADERS + "/all-vhosts",
+        QUORUM_LEADERS + "/all-vhosts/pattern/{pattern}",
+        QUORUM_LEADERS + "/vhost/{vhost}",
+        QUORUM_LEADERS + "/vhost/{vhost}/pattern/{pattern}"
+    })
+    Object quorumLeaders(
+            @PathVariable(required = false) @Nullable String vhost,
+            @PathVariable(required = false) @Nullable String pattern,
+            @RequestParam(defaultValue = "") String node,
+            HttpServletResponse response) {
+        ControlPath path = ControlPath.of("health", "checks", "quorum-queues-without-elected-leaders")
+                .with("pattern", Objects.requireNonNullElse(pattern, ""));
+        return check(node, response, vhost == null ? path : path.with("vhost", vhost));
     }
 
     @GetMapping("/health/checks/certificate-expiration/{within}/{unit}")
@@ -149,6 +186,14 @@ class HealthApi {
     private Map<?, ?> check(String requestedNode, HttpServletResponse response, ControlPath path) {
         String node = requestedNode.isEmpty() ? localNode : requestedNode;
         return queries.getFrom(node, path, Map.class, name -> setNodeHeader(name, response));
+    }
+
+    /** Adds the field {@code status}, which scripts expect of every failed check, to the usual error. */
+    @ExceptionHandler
+    ResponseEntity<Object> handleUnavailable(BrokerUnavailableException e) {
+        return ResponseEntity.status(503)
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(Map.of("status", "failed", "error", "unavailable", "reason", String.valueOf(e.getMessage())));
     }
 
     private static void setNodeHeader(String name, HttpServletResponse response) {

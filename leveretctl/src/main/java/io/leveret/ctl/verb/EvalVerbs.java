@@ -14,9 +14,9 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.RabbitMq;
+import io.leveret.model.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,7 +82,7 @@ final class EvalVerbs {
             if (bytes.length > MAX_EXPRESSION_BYTES) {
                 throw UsageException.badArgument("the expression is longer than 64 KiB");
             }
-            return new String(bytes, StandardCharsets.UTF_8);
+            return TextFile.decode(bytes);
         } catch (IOException e) {
             throw UsageException.badArgument("cannot read the expression: " + Causes.describe(e));
         }
@@ -110,10 +110,17 @@ final class EvalVerbs {
                 ErlangTerm.of(HealthVerbs.fetchState(call).equals("running"));
             case "rabbit_mnesia:is_clustered()." ->
                 ErlangTerm.of(call.client().get("/nodes").size() > 1);
-            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." -> nodes(call, node -> true);
+            case "rabbit_mnesia:cluster_nodes(all).",
+                    "mnesia:system_info(db_nodes).",
+                    "rabbit_nodes:all().",
+                    "rabbit_nodes:list_members()." -> nodes(call, node -> true);
             case "rabbit_mnesia:cluster_nodes(running).",
                     "mnesia:system_info(running_db_nodes).",
+                    "rabbit_nodes:all_running().",
                     "rabbit_nodes:list_running()." -> nodes(call, EvalVerbs::isRunning);
+            case "rabbit_nodes:reached_target_cluster_size()." ->
+                ErlangTerm.of(HealthVerbs.runCheck(call, "reached-target-cluster-size")
+                        .isOk());
             case "nodes()." -> nodes(call, node -> isRunning(node) && !isTarget(call, node));
             case "rabbit_node_monitor:partitions()." ->
                 atoms(call.client().get("/nodes").values().stream()

@@ -6,14 +6,15 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -23,6 +24,10 @@ final class HealthVerbs {
     private HealthVerbs() {}
 
     static List<Verb> all() {
+        return Stream.concat(checks().stream(), reports().stream()).toList();
+    }
+
+    private static List<Verb> checks() {
         return List.of(
                 Verb.of(
                         "check_if_node_is_mirror_sync_critical",
@@ -34,6 +39,13 @@ final class HealthVerbs {
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if the cluster or a queue would lose its quorum without the node",
                         HealthVerbs::checkQuorum),
+                Verb.of(
+                                "check_for_quorum_queues_without_an_elected_leader",
+                                Group.MONITORING,
+                                "Health check that the quorum queues whose names match have a responding leader",
+                                HealthVerbs::checkQuorumLeaders)
+                        .withArguments("<pattern>")
+                        .withOptions(Option.VHOST, Option.flag("--across-all-vhosts", "Checks all virtual hosts")),
                 Verb.of(
                                 "check_port_listener",
                                 Group.MONITORING,
@@ -55,10 +67,25 @@ final class HealthVerbs {
                         "check_virtual_hosts",
                         Group.MONITORING,
                         "Health check that every vhost runs on the node",
-                        call -> printPassed(
+                        call -> requirePassed(
                                 call,
                                 "Checking if all vhosts are running on node " + call.node() + " ...",
-                                "Node " + call.node() + " reported all vhosts as running")),
+                                "Node " + call.node() + " reported all vhosts as running",
+                                "virtual-hosts")),
+                Verb.of(
+                        "check_if_metadata_store_is_initialized",
+                        Group.MONITORING,
+                        "Health check that the node has the cluster's metadata",
+                        call -> checkMetadata(call, "metadata-store", "initialized")),
+                Verb.of(
+                        "check_if_metadata_store_is_initialized_with_data",
+                        Group.MONITORING,
+                        "Health check that the node has the cluster's metadata, with at least one vhost",
+                        call -> checkMetadata(call, "metadata-store", "initialized", "with-data")));
+    }
+
+    private static List<Verb> reports() {
+        return List.of(
                 Verb.of(
                         "is_booting",
                         Group.MONITORING,
@@ -92,10 +119,33 @@ final class HealthVerbs {
         call.printResult(message, ValueFormatter.newObject().put("result", "ok"));
     }
 
+    /** Runs a check, and fails with its reason unless it passes. */
+    static void requirePassed(Invocation call, String progress, String message, String... path) {
+        Response response = runCheck(call, path);
+        call.printInfo(progress);
+        if (!response.isOk()) {
+            ObjectNode findings = ValueFormatter.newObject().put("message", response.reason());
+            response.body().properties().forEach(field -> findings.set(field.getKey(), field.getValue()));
+            throw call.checkFailure("Error:\n" + response.reason(), findings);
+        }
+        call.printResult(message, ValueFormatter.newObject().put("result", "ok"));
+    }
+
+    private static void checkMetadata(Invocation call, String... path) {
+        requirePassed(
+                call,
+                "Checking if metadata store on node " + call.node() + " has finished initializing ...",
+                "Metadata store on node " + call.node() + " has completed its initialization",
+                path);
+    }
+
     static Response runCheck(Invocation call, String... path) {
-        List<String> segments = new ArrayList<>(List.of("health", "checks"));
-        segments.addAll(List.of(path));
-        Response response = call.request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
+        return fetchCheck(call, PercentEncoding.path(path));
+    }
+
+    /** Returns the result of a check, passed or failed, and throws if the node cannot run it. */
+    static Response fetchCheck(Invocation call, String encodedPath) {
+        Response response = call.request("GET", "/health/checks" + encodedPath, null);
         return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
     }
 
@@ -131,6 +181,29 @@ final class HealthVerbs {
         call.printResult(
                 "Node " + call.node() + " reported no quorum queues with minimum quorum",
                 ValueFormatter.newObject().put("result", "ok"));
+    }
+
+    private static void checkQuorumLeaders(Invocation call) {
+        boolean isAll = call.has("across-all-vhosts");
+        if (!isAll) {
+            VhostVerbs.checkExists(call);
+        }
+        Response response = fetchCheck(
+                call,
+                "/quorum-queues-without-elected-leaders?pattern=" + PercentEncoding.encode(call.arg(0))
+                        + (isAll ? "" : "&vhost=" + PercentEncoding.encode(call.vhost())));
+        call.printInfo("Checking leader replicas of quorum queues matching '" + call.arg(0) + "' in "
+                + (isAll ? "all vhosts" : "vhost " + call.vhost()) + " ...");
+        if (!response.isOk()) {
+            throw criticalFailure(
+                    call,
+                    response,
+                    "quorum queues without a responding leader",
+                    "does not have an elected leader replica or the replica was unresponsive");
+        }
+        String message = "Node " + call.node() + " reported all quorum queues as having responsive leader replicas";
+        call.printResult(
+                message, ValueFormatter.newObject().put("message", message).put("result", "ok"));
     }
 
     /** Describes why a check failed, and lists the affected queues. */

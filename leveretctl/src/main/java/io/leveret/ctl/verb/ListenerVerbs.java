@@ -102,6 +102,8 @@ final class ListenerVerbs {
                                     .map(listener -> ListenerFormatter.text("Interface", listener))
                                     .collect(Collectors.joining("\n")));
         }
+        // A node that is out of service refuses clients, whichever ports are open. Earlier releases lack this check.
+        call.request("GET", "/health/checks/is-in-service", null).requireOkOrMissing();
         var json = ValueFormatter.newObject().put("node", call.node()).put("result", "ok");
         var list = json.putArray("listeners");
         listeners.forEach(listener -> list.add(ListenerFormatter.json(listener)));

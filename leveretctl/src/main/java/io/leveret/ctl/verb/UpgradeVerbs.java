@@ -51,6 +51,15 @@ final class UpgradeVerbs {
                                 "a synchronised mirror be online for all classic mirrored queues",
                                 "node-is-mirror-sync-critical")),
                 Verb.of(
+                        "has_reached_target_cluster_size",
+                        Group.UPGRADE,
+                        "Health check that the cluster has as many members as target_cluster_size_hint",
+                        call -> HealthVerbs.requirePassed(
+                                call,
+                                "Checking if target cluster size has been reached on node " + call.node() + " ...",
+                                "Target cluster size has been reached on node " + call.node(),
+                                "reached-target-cluster-size")),
+                Verb.of(
                         "post_upgrade",
                         Group.UPGRADE,
                         "Rebalances queue replicas and leaders across the nodes",

@@ -59,12 +59,15 @@ class EvalVerbsTest extends CtlTest {
                 "nodes(). | ['b@mq-2']",
                 "rabbit_mnesia:cluster_nodes( all ). | [rabbit1@localhost,'b@mq-2',c@mq3]",
                 "mnesia:system_info(running_db_nodes). | [rabbit1@localhost,'b@mq-2']",
+                "rabbit_nodes:all_running(). | [rabbit1@localhost,'b@mq-2']",
+                "rabbit_nodes:reached_target_cluster_size(). | false",
                 "rabbit_mnesia:is_clustered(). | true",
                 "rabbit_node_monitor:partitions(). | [c@mq3]",
                 "rabbit_nodes:is_running(node(), rabbit). | false"
             })
     void theAnswersComeFromTheNode(String expression, String answer) {
         answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
+        answers.put("GET /health/checks/reached-target-cluster-size", "503 {\"status\":\"failed\"}");
         answers.put("GET /nodes", """
                 200 [{"name":"rabbit1@localhost","running":true,"partitions":["c@mq3"]},
                      {"name":"b@mq-2","running":true},{"name":"c@mq3","running":false}]""");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the health checks, and the commands that show a node or the cluster. */
@@ -45,6 +46,31 @@ class HealthVerbsTest extends CtlTest {
         answers.put("GET /node/process", "200 {\"state\":\"stopped\"}");
         assertThat(run("check_running").status()).isEqualTo(69);
         assertThat(run("is_running", "--formatter", "json").out()).startsWith("{\"result\":false,");
+    }
+
+    @Test
+    void eachCheckPassesOrFailsWithItsRoute() {
+        Map.of(
+                        "check_virtual_hosts", "virtual-hosts",
+                        "check_if_metadata_store_is_initialized", "metadata-store/initialized",
+                        "check_if_metadata_store_is_initialized_with_data", "metadata-store/initialized/with-data",
+                        "has_reached_target_cluster_size", "reached-target-cluster-size")
+                .forEach((verb, check) -> {
+                    answers.put("GET /health/checks/" + check, "200 {\"status\":\"ok\"}");
+                    assertThat(run(verb).status()).as(verb).isZero();
+                    answers.put("GET /health/checks/" + check, "503 {\"status\":\"failed\",\"reason\":\"why\"}");
+                    assertThat(run(verb, "-q")).isEqualTo(new Run(69, "", "Error:\nwhy\n"));
+                });
+    }
+
+    @Test
+    void aQuorumQueueWithoutALeaderIsNamed() {
+        answers.put(
+                "GET /health/checks/quorum-queues-without-elected-leaders?pattern=%5Eq",
+                "503 {\"status\":\"failed\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
+        Run run = run("check_for_quorum_queues_without_an_elected_leader", "--across-all-vhosts", "^q");
+        assertThat(run.status()).isEqualTo(69);
+        assertThat(run.err()).startsWith("queue 'q' in vhost '/' does not have an elected leader");
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commands of rabbitmq-plugins, rabbitmq-upgrade and rabbitmq-diagnostics that provisioning scripts call. */
 class ToolVerbsTest extends CtlTest {
@@ -100,7 +102,40 @@ class ToolVerbsTest extends CtlTest {
                 .satisfies(run -> assertThat(run.err()).contains("{:plugins_not_found, [:rabbitmq_mqtt]}"));
         assertThat(run("is_enabled", "rabbitmq_mqtt").status()).isEqualTo(69);
         assertThat(run("disable", "rabbitmq_mqtt").status()).isZero();
-        assertThat(run("disable", "rabbitmq_management").status()).isEqualTo(69);
+        assertThat(run("disable", "rabbitmq_management").err()).contains("keep running and their ports stay open");
+        assertThat(run("is_enabled", "rabbitmq_management").status()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rabbitmq_management", "rabbitmq_management rabbitmq_shovel", "rabbitmq_web_stomp"})
+    void aToolThatDisablesAllOtherPluginsFindsNothingToChangeAfterwards(String names, @TempDir Path directory) {
+        Map<String, String> settings =
+                Map.of("LEVERET_SECRET", Cookie.secret("clover"), "LEVERET_CONFIG_DIR", directory.toString());
+        List<String> wanted = List.of(names.split(" "));
+        for (String plugin :
+                run(settings, "list", "-E", "-m", "-q").out().lines().toList()) {
+            if (!wanted.contains(plugin)) {
+                assertThat(run(settings, "disable", "--online", plugin).status())
+                        .isZero();
+            }
+        }
+        wanted.forEach(plugin ->
+                assertThat(run(settings, "enable", "--online", plugin).status()).isZero());
+
+        assertThat(run(settings, "list", "-E", "-m", "-q").out().lines()).isEqualTo(wanted);
+        assertThat(run(settings, "list", "-e", "-q", "prometheus").out()).startsWith("[e*] rabbitmq_prometheus");
+        assertThat(run(settings, "set", "rabbitmq_federation").status()).isZero();
+        assertThat(directory.resolve("enabled_plugins")).hasContent("[rabbitmq_federation].");
+    }
+
+    @Test
+    void aBuiltInPluginIsEnabledEvenIfTheFileCannotBeWritten(@TempDir Path directory) {
+        Map<String, String> settings = Map.of(
+                "RABBITMQ_ENABLED_PLUGINS_FILE",
+                directory.resolve("absent/plugins").toString());
+        Run run = run(settings, "enable", "rabbitmq_shovel");
+        assertThat(run.status()).isZero();
+        assertThat(run.err()).contains("Cannot write");
     }
 
     @Test
@@ -120,7 +155,7 @@ class ToolVerbsTest extends CtlTest {
         assertThat(enabled.out()).contains("  rabbitmq_stomp\n", "take effect at broker restart");
         assertThat(enabled.err()).contains("Restart the process of " + NODE);
         assertThat(file).hasContent("[rabbitmq_management,rabbitmq_prometheus,rabbitmq_web_stomp].");
-        assertThat(run(settings, "list", "-q", "q_stomp").out()).startsWith("[E ] rabbitmq_stomp");
+        assertThat(run(settings, "list", "-q", "q_stomp").out()).startsWith("[e ] rabbitmq_stomp");
         assertThat(run(settings, "is_enabled", "rabbitmq_stomp").status()).isEqualTo(69);
 
         answers.put(
@@ -206,6 +241,10 @@ class ToolVerbsTest extends CtlTest {
         answers.put("GET /node/listeners", "200 [" + String.format(listener, "::", port) + "]");
         assertThat(run("check_port_connectivity", "-q").out())
                 .isEqualTo("Successfully connected to ports " + port + " on node " + NODE + ".\n");
+        answers.put("GET /health/checks/is-in-service", "503 {\"reason\":\"this node is in maintenance mode\"}");
+        assertThat(run("check_port_connectivity", "-q"))
+                .isEqualTo(new Run(69, "", "Error:\nthis node is in maintenance mode\n"));
+
         // Nothing listens on port 1 of this machine.
         answers.put("GET /node/listeners", "200 [" + String.format(listener, "127.0.0.1", 1) + "]");
         Run failed = run("check_port_connectivity");

@@ -48,6 +48,7 @@ import io.leveret.node.control.resource.cluster.NodeResource;
 import io.leveret.node.control.resource.cluster.QuorumMemberResource;
 import io.leveret.node.control.resource.cluster.ResetResource;
 import io.leveret.node.control.resource.cluster.SafetyResource;
+import io.leveret.node.control.resource.cluster.ServiceHealthResource;
 import io.leveret.node.control.resource.cluster.TimelineResource;
 import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.NodeControl;
@@ -99,6 +100,7 @@ public final class ControlApi {
         new TimelineResource(resources).addTo(routes);
         new MirrorSyncResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
+        new ServiceHealthResource(resources).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);
         new QueueListResource(resources).addTo(routes);

@@ -113,7 +113,15 @@ final class ControlApiWiring {
                 deps.version(),
                 deps.randomness(),
                 components.pool,
-                deps.loops().next());
+                deps.loops().next(),
+                connectionLimit(components),
+                config.discovery().targetClusterSize());
+    }
+
+    private static ControlContext.ConnectionLimit connectionLimit(BrokerComponents components) {
+        return new ControlContext.ConnectionLimit(
+                components.clients.connections()::size,
+                components.clients.limits().maxConnections());
     }
 
     private static LinkMonitor startLinkMonitor(BrokerComponents.Dependencies deps, BrokerComponents components) {

@@ -175,7 +175,9 @@ class PeersTest {
                 "1",
                 randomness,
                 null,
-                loops.next());
+                loops.next(),
+                null,
+                1);
     }
 
     private record ConnectedLinks() implements PeerLinkStatus {

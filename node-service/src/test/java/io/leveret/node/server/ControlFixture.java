@@ -183,6 +183,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         store.propose(new ClusterCommand.NodeDown(store.localNode(), store.boot()));
     }
 
+    /** Pauses the node, as if it had lost its majority, or resumes it. */
+    public void setPaused(boolean isPaused) {
+        store.majority(!isPaused);
+    }
+
     /** Makes a change for which there is no route. */
     public void define(DefinitionChange change) {
         store.submit(change).toCompletableFuture().join();

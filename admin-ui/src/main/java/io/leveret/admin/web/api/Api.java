@@ -14,7 +14,12 @@ import org.springframework.web.bind.annotation.RestController;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Api {
+    /** The health checks that need no login unless a node is named, as a regular expression. */
+    String PUBLIC_HEALTH_CHECKS =
+            "is-in-service|below-node-connection-limit|ready-to-serve-clients|reached-target-cluster-size";
+
     /** The health checks that take no argument, as a regular expression. */
     String HEALTH_CHECKS =
-            "alarms|local-alarms|virtual-hosts|network-partitions|node-is-mirror-sync-critical|node-is-quorum-critical";
+            "alarms|local-alarms|virtual-hosts|network-partitions|node-is-mirror-sync-critical|node-is-quorum-critical|"
+                    + PUBLIC_HEALTH_CHECKS;
 }

@@ -335,6 +335,8 @@ class ApiTest extends AdminTest {
         String overview = get("/api/overview?columns=contexts,listeners&lengths_age=60&lengths_incr=5", "guest:pw")
                 .body();
         assertThat(overview).contains("\"path\":\"/\",\"port\":\"" + port + "\"");
+        NODE.shows("/node/process/members", Map.of("self", Map.of("name", "a")));
+        NODE.shows("/health/checks/virtual-hosts", Map.of("status", "ok"));
         assertThat(get("/api/health/checks/port-listener/" + port, "guest:pw").body())
                 .contains("\"status\":\"ok\"");
     }

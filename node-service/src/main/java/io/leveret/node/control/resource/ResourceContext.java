@@ -138,6 +138,15 @@ public final class ResourceContext {
         return context;
     }
 
+    /** Like {@link #requireWritable}, but also rejects the request with 503 if this node is in maintenance mode. */
+    public ControlContext requireInService() {
+        ControlContext context = requireWritable();
+        if (context.store().cluster().isDraining(context.store().localNode())) {
+            throw ControlApiException.unavailable("this node is in maintenance mode: run revive to end it");
+        }
+        return context;
+    }
+
     public VirtualHost vhost(VhostName name) {
         VirtualHost vhost = Await.result(requireWritable().vhosts().lookUp(name));
         if (vhost == null) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,12 @@ public record ControlContext(
         String version,
         Randomness randomness,
         MessagePool memory,
-        SerialExecutor executor) {
+        SerialExecutor executor,
+        ConnectionLimit connectionLimit,
+        int targetClusterSize) {
+
+    /** The number of client connections on this node, and their limit. A negative {@code max} is unlimited. */
+    public record ConnectionLimit(IntSupplier open, long max) {}
 
     /** The client connections of this node. */
     @FunctionalInterface

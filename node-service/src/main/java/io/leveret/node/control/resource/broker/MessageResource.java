@@ -242,6 +242,7 @@ public final class MessageResource {
     }
 
     private HandlerResponse testAliveness(ControlRequest request) {
+        resources.requireInService();
         VhostName name = request.vhost();
         if (resources.cluster().image().definitions().vhost(name) == null) {
             throw ControlApiException.notFound();

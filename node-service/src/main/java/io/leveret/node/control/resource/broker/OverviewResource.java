@@ -149,7 +149,7 @@ public final class OverviewResource {
                 List.of());
     }
 
-    static <T> List<T> flatten(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> extractor) {
+    public static <T> List<T> flatten(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> extractor) {
         List<T> list = new ArrayList<>();
         for (NodeReport report : reports) {
             List<T> items = extractor.apply(report);

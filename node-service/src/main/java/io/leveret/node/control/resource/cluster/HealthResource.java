@@ -1,10 +1,12 @@
 package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.BrokenLink;
-import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -18,11 +20,13 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.spi.ListenerCertificates;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.runtime.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,19 +38,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Health check routes for monitoring. Each responds with 200, or with 503 and a reason. */
+/** Health checks of alarms, links, certificates and queues. Each responds with 200, or with 503 and a reason. */
 public final class HealthResource {
     private static final Map<String, Double> DAYS_PER_UNIT =
             Map.of("days", 1.0, "weeks", 7.0, "months", 365 / 12.0, "years", 365.0);
-    /** Alternative protocol names that RabbitMQ accepts for its listeners. */
-    private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
-            "stomps", "stomp/ssl",
-            "stomp/tls", "stomp/ssl",
-            "web-stomp", "http/web-stomp",
-            "web_stomp", "http/web-stomp",
-            "web-stomp/ssl", "https/web-stomp",
-            "web-stomp/tls", "https/web-stomp");
-
     private static final String NETWORK_PROBLEMS = "network_problems";
 
     private static final DateTimeFormatter TIME_FORMAT =
@@ -61,28 +56,48 @@ public final class HealthResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "healthchecks/node", request -> checkNode(localName()))
-                .add("GET", "healthchecks/node/{node}", request -> checkNode(request.pathParam("node")))
-                .add("GET", "health/checks/alarms", request -> alarms())
-                .add("GET", "health/checks/local-alarms", request -> checkLocalAlarms())
+        routes.add("GET", "healthchecks/node", whileServing(request -> checkNode(localName())))
+                .add("GET", "healthchecks/node/{node}", whileServing(request -> checkNode(request.pathParam("node"))))
+                .add("GET", "health/checks/alarms", whileServing(request -> alarms()))
+                .add("GET", "health/checks/local-alarms", whileServing(request -> checkLocalAlarms()))
+                .add(
+                        "GET",
+                        "health/checks/quorum-queues-without-elected-leaders",
+                        whileServing(this::checkQuorumLeaders))
                 .add("GET", "health/checks/certificate-expiration/{within}/{unit}", this::checkCertificates)
-                .add("GET", "health/checks/port-listener/{port}", this::checkPort)
-                .add("GET", "health/checks/protocol-listener/{protocol}", this::checkProtocol)
-                .add("GET", "health/checks/virtual-hosts", request -> ok())
                 .add("GET", "health/checks/network-partitions", request -> checkNetworkPartitions())
                 .add("GET", "health/checks/node-is-mirror-sync-critical", request -> checkMirrorSyncCritical())
                 .add("GET", "health/checks/node-is-quorum-critical", request -> checkQuorumCritical());
+    }
+
+    private Routes.Handler whileServing(Routes.Handler check) {
+        return whileServing(resources, check);
+    }
+
+    /**
+     * Makes a check fail where RabbitMQ has closed its HTTP port, which load balancers rely on: on a stopped or paused
+     * node, and on one in maintenance mode. As in RabbitMQ, the CLI can still check a node in maintenance mode.
+     */
+    static Routes.Handler whileServing(ResourceContext resources, Routes.Handler check) {
+        return request -> {
+            if (request.login() == null) {
+                resources.requireWritable();
+            } else {
+                resources.requireInService();
+            }
+            return check.handle(request);
+        };
     }
 
     private String localName() {
         return resources.store().localNode().value();
     }
 
-    private static HandlerResponse ok() {
+    static HandlerResponse ok() {
         return HandlerResponse.ok(Map.of("status", "ok"));
     }
 
-    private static HandlerResponse failed(Map<String, Object> body) {
+    static HandlerResponse failed(Map<String, Object> body) {
         return new HandlerResponse(503, body, Map.of());
     }
 
@@ -210,36 +225,36 @@ public final class HealthResource {
         return times.stream().map(TIME_FORMAT::format).toList();
     }
 
-    private HandlerResponse checkPort(ControlRequest request) {
-        if (!request.pathParam("port").matches("[0-9]{1,5}")) {
-            throw ControlApiException.badRequest("Invalid port");
-        }
-        int port = Integer.parseInt(request.pathParam("port"));
-        List<Integer> ports = resources.context().listeners().openListeners().stream()
-                .map(ListenerView::port)
+    /** Fails if a quorum queue has no leader, or its leader has failed or does not respond. */
+    private HandlerResponse checkQuorumLeaders(ControlRequest request) {
+        BoundedPattern pattern = BoundedPattern.compile(request.query().getOrDefault("pattern", ""));
+        String vhost = request.query().get("vhost");
+        ClusterImage image = vhost == null ? resources.cluster().image() : resources.requireVhost(new VhostName(vhost));
+        List<NodeReport> reports =
+                resources.cluster().reports(Set.of(Part.QUEUES, Part.BY_VHOST, Part.RECENT), Selection.ALL);
+        Set<NodeName> responding =
+                reports.stream().map(report -> new NodeName(report.node())).collect(Collectors.toSet());
+        Set<QueueName> down = OverviewResource.flatten(reports, NodeReport::faults).stream()
+                .filter(QueueFault::isDown)
+                .map(failure -> QueueName.of(failure.vhost(), failure.name()))
+                .collect(Collectors.toSet());
+        List<Map<String, String>> queues = image.placements().values().stream()
+                .filter(placement -> !responding.contains(placement.leader()) || down.contains(placement.queue()))
+                .flatMap(placement -> Stream.ofNullable(image.definitions().queue(placement.queue())))
+                .filter(queue -> queue.type() == QueueType.QUORUM)
+                .filter(queue -> vhost == null || queue.name().vhost().value().equals(vhost))
+                .filter(queue -> pattern.search(queue.name().value()).orElse(true))
+                .map(HealthResource::describe)
                 .toList();
-        return ports.contains(port)
-                ? HandlerResponse.ok(Map.of("status", "ok", "port", port))
-                : failed(Map.of("status", "failed", "reason", "No active listener", "missing", port, "ports", ports));
-    }
-
-    private HandlerResponse checkProtocol(ControlRequest request) {
-        String requested = request.pathParam("protocol");
-        String protocol = requested.startsWith("amqp0") ? "amqp" : PROTOCOL_ALIASES.getOrDefault(requested, requested);
-        List<String> protocols = resources.context().listeners().openListeners().stream()
-                .map(ListenerView::protocol)
-                .toList();
-        return protocols.contains(protocol)
-                ? HandlerResponse.ok(Map.of("status", "ok", "protocol", protocol))
+        return queues.isEmpty()
+                ? ok()
                 : failed(Map.of(
                         "status",
                         "failed",
                         "reason",
-                        "No active listener",
-                        "missing",
-                        requested,
-                        "protocols",
-                        protocols));
+                        "Detected quorum queues without an elected leader",
+                        "queues",
+                        queues));
     }
 
     /** Fails if stopping this node would make a mirrored queue unavailable or incomplete. */

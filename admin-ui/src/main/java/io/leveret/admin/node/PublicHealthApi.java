@@ -1,0 +1,101 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.UnknownOutcomeException;
+import io.leveret.admin.security.PublicEndpoint;
+import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.text.Json;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+
+/**
+ * Serves the health checks of RabbitMQ 4 that need no login. Their responses name no node, address or cause. A request
+ * that names a node goes to {@link HealthApi}, and needs a login. Thread-safe.
+ */
+@Api
+class PublicHealthApi {
+    private static final Logger LOG = LoggerFactory.getLogger(PublicHealthApi.class);
+    private static final String NO_NODE = "!node";
+    private static final ResponseEntity<Object> UNAVAILABLE = ResponseEntity.status(503)
+            .body(Map.of("status", "failed", "reason", "the rabbit node is not currently available to serve"));
+
+    private final BrokerQueries queries;
+    private final String localNode;
+    private final Map<String, CoalescedCheck> checks = new ConcurrentHashMap<>();
+
+    PublicHealthApi(BrokerQueries queries, @Value("${leveret.own-node:}") String localNode) {
+        this.queries = queries;
+        this.localNode = localNode;
+    }
+
+    @GetMapping(path = "/health/checks/is-in-service", params = NO_NODE)
+    @PublicEndpoint
+    ResponseEntity<Object> inService() {
+        return run("is-in-service");
+    }
+
+    @GetMapping(path = "/health/checks/below-node-connection-limit", params = NO_NODE)
+    @PublicEndpoint
+    ResponseEntity<Object> belowConnectionLimit() {
+        return run("below-node-connection-limit");
+    }
+
+    @GetMapping(path = "/health/checks/ready-to-serve-clients", params = NO_NODE)
+    @PublicEndpoint
+    ResponseEntity<Object> readyToServe() {
+        return run("ready-to-serve-clients");
+    }
+
+    @GetMapping(path = "/health/checks/reached-target-cluster-size", params = NO_NODE)
+    @PublicEndpoint
+    ResponseEntity<Object> reachedTargetSize() {
+        return run("reached-target-cluster-size");
+    }
+
+    private ResponseEntity<Object> run(String name) {
+        return checks.computeIfAbsent(name, CoalescedCheck::new).run();
+    }
+
+    /** Lets concurrent callers share one request to the node, so that they cannot exhaust its threads. */
+    private final class CoalescedCheck {
+        private final ControlPath path;
+        private final AtomicLong completed = new AtomicLong();
+        private ResponseEntity<Object> latest = UNAVAILABLE;
+
+        CoalescedCheck(String name) {
+            this.path = ControlPath.of("health", "checks", name);
+        }
+
+        ResponseEntity<Object> run() {
+            long completedOnArrival = completed.get();
+            synchronized (this) {
+                if (completed.get() == completedOnArrival) {
+                    latest = fetch();
+                    completed.incrementAndGet();
+                }
+                return latest;
+            }
+        }
+
+        private ResponseEntity<Object> fetch() {
+            try {
+                return ResponseEntity.ok(queries.getFrom(localNode, path, Map.class, name -> {}));
+            } catch (BrokerRefusedException e) {
+                boolean isResult = e.status() == 503 && e.body().contains("\"status\":\"failed\"");
+                return isResult ? ResponseEntity.status(503).body(Json.parse(e.body())) : UNAVAILABLE;
+            } catch (BrokerUnavailableException | UnknownOutcomeException e) {
+                LOG.debug("{} failed", path, e);
+                return UNAVAILABLE;
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.leveret.node.control.resource.cluster;
+
+import static io.leveret.node.control.resource.cluster.HealthResource.failed;
+import static io.leveret.node.control.resource.cluster.HealthResource.ok;
+import static io.leveret.node.control.resource.cluster.HealthResource.whileServing;
+
+import io.leveret.model.view.ListenerView;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.ControlContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Health checks of whether this node can accept clients. They read only local state and never block, because the admin
+ * serves some of them without a login. For the same reason, those respond with RabbitMQ's fields and no others.
+ */
+public final class ServiceHealthResource {
+    private static final String PATH = "health/checks/";
+    private static final String LIMIT_REACHED = "node connection limit is reached";
+
+    /** Regular expressions for the alternative names that RabbitMQ accepts for each protocol. */
+    private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
+            "amqp", "amqp0.*",
+            "amqp/ssl", "amqps",
+            "stomp", "stomp1[-._]?[012]",
+            "stomp/ssl", "stomps|stomp/tls",
+            "http/web-stomp", "web[-_]?stomp",
+            "https/web-stomp", "web[-_]?stomp/(ssl|tls)",
+            "http", "http1|http1\\.1|http_api|management|management_ui|ui",
+            "clustering", "cli|distribution");
+
+    private final ResourceContext resources;
+
+    public ServiceHealthResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", PATH + "port-listener/{port}", whileServing(resources, this::checkPort))
+                .add("GET", PATH + "protocol-listener/{protocol}", whileServing(resources, this::checkProtocols))
+                .add("GET", PATH + "virtual-hosts", whileServing(resources, request -> ok()))
+                .add("GET", PATH + "metadata-store/initialized", whileServing(resources, request -> ok()))
+                .add("GET", PATH + "metadata-store/initialized/with-data", whileServing(resources, this::checkData))
+                .add("GET", PATH + "is-in-service", request -> checkInService())
+                .add("GET", PATH + "below-node-connection-limit", request -> checkConnectionLimit())
+                .add("GET", PATH + "ready-to-serve-clients", request -> checkReady())
+                .add("GET", PATH + "reached-target-cluster-size", request -> checkClusterSize());
+    }
+
+    private static HandlerResponse failure(String reason) {
+        return failed(Map.of("status", "failed", "reason", reason));
+    }
+
+    private HandlerResponse checkData(ControlRequest request) {
+        return resources.store().image().vhosts().isEmpty() ? failure("The metadata store has no vhost") : ok();
+    }
+
+    private HandlerResponse checkInService() {
+        resources.requireInService();
+        return ok();
+    }
+
+    private HandlerResponse checkConnectionLimit() {
+        return isReached(resources.requireInService().connectionLimit()) ? failure(LIMIT_REACHED) : ok();
+    }
+
+    private static boolean isReached(ControlContext.ConnectionLimit limit) {
+        return limit.max() >= 0 && limit.open().getAsInt() >= limit.max();
+    }
+
+    private HandlerResponse checkReady() {
+        ControlContext.ConnectionLimit limit = resources.requireInService().connectionLimit();
+        if (openProtocols().stream().noneMatch(protocol -> protocol.startsWith("amqp"))) {
+            return failure("no active listeners for AMQP/AMQPS");
+        }
+        return isReached(limit)
+                ? failed(Map.of(
+                        "status",
+                        "failed",
+                        "reason",
+                        LIMIT_REACHED,
+                        "connections",
+                        limit.open().getAsInt()))
+                : ok();
+    }
+
+    /** Members that are down count, so that a node can restart while another one is down. */
+    private HandlerResponse checkClusterSize() {
+        ControlContext context = resources.requireWritable();
+        ClusterImage image = context.store().cluster();
+        int target = context.targetClusterSize();
+        if (image.nodes().size() >= target) {
+            return ok();
+        }
+        long online =
+                image.nodes().values().stream().filter(ClusterNode::isLive).count();
+        String reason = "target cluster size not reached: " + online + " of " + target + " nodes are online";
+        return failed(Map.of("status", "failed", "reason", reason, "online", online, "target", target));
+    }
+
+    private HandlerResponse checkPort(ControlRequest request) {
+        if (!request.pathParam("port").matches("[0-9]{1,5}")) {
+            throw ControlApiException.badRequest("Invalid port");
+        }
+        int port = Integer.parseInt(request.pathParam("port"));
+        List<Integer> ports = resources.context().listeners().openListeners().stream()
+                .map(ListenerView::port)
+                .toList();
+        return ports.contains(port)
+                ? HandlerResponse.ok(Map.of("status", "ok", "port", port))
+                : failed(Map.of("status", "failed", "reason", "No active listener", "missing", port, "ports", ports));
+    }
+
+    /** Checks one protocol with the response of RabbitMQ 3.13, or a comma-separated list with that of RabbitMQ 4. */
+    private HandlerResponse checkProtocols(ControlRequest request) {
+        String requested = request.pathParam("protocol");
+        boolean isList = requested.contains(",");
+        List<String> open = openProtocols();
+        List<String> missing = Stream.of(requested.split(",", -1))
+                .filter(name -> !open.contains(canonicalProtocol(name)))
+                .toList();
+        if (missing.isEmpty()) {
+            return HandlerResponse.ok(
+                    isList
+                            ? Map.of("status", "ok", "protocols", open)
+                            : Map.of("status", "ok", "protocol", canonicalProtocol(requested)));
+        }
+        return failed(Map.of(
+                "status",
+                "failed",
+                "reason",
+                "No active listener",
+                "missing",
+                isList ? missing : requested,
+                "protocols",
+                open));
+    }
+
+    private static String canonicalProtocol(String name) {
+        String lowerCase = name.strip().toLowerCase(Locale.ROOT);
+        return PROTOCOL_ALIASES.entrySet().stream()
+                .filter(aliases -> lowerCase.matches(aliases.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(lowerCase);
+    }
+
+    private List<String> openProtocols() {
+        return resources.context().listeners().openListeners().stream()
+                .map(ListenerView::protocol)
+                .toList();
+    }
+}
