@@ -50,9 +50,6 @@ final class UpstreamBindingSync {
      * duplicates, because a broker routes a message to each queue only once.
      */
     void open() throws BridgeException {
-        if (!topology.hasExchange(spec.exchange())) {
-            throw new BridgeException("exchange '" + spec.exchange() + "' not found");
-        }
         topology.declareIfMissing(new SourceSpec.Queue(spec.queue(), true, false, spec.queueArguments()));
         suffix = allocateSuffix();
         topology.declareRelay(relayName(suffix), RELAY_ARGUMENTS);

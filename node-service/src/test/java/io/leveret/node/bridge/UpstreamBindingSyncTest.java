@@ -1,7 +1,6 @@
 package io.leveret.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
@@ -170,12 +169,5 @@ class UpstreamBindingSyncTest {
         copy().delete();
         assertThat(upstream.queues).isEmpty();
         assertThat(upstream.exchanges).containsExactly("events");
-    }
-
-    @Test
-    void aMissingExchangeIsNamed() {
-        upstream.exchanges.clear();
-        assertThatThrownBy(() -> copy().open()).hasMessage("exchange 'events' not found");
-        assertThat(upstream.queues).isEmpty();
     }
 }

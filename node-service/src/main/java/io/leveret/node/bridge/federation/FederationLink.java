@@ -1,14 +1,17 @@
 package io.leveret.node.bridge.federation;
 
-import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BridgeEndpoints;
 import io.leveret.node.bridge.plan.BridgePermissions;
 import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.Declarations;
+import io.leveret.node.bridge.plan.ExchangeSpec;
 import io.leveret.node.bridge.plan.MessageTransformer;
 import io.leveret.node.bridge.plan.SourceSettings;
 import io.leveret.node.bridge.plan.SourceSpec;
@@ -18,6 +21,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A bridge from an upstream to one exchange or queue of this cluster. */
@@ -78,32 +82,54 @@ public sealed interface FederationLink extends BridgePlan {
      *
      * @param cluster the name of this cluster, or the name shared by both clusters of an active/passive pair
      */
-    record ExchangeLink(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
+    record ExchangeLink(ExchangeDefinition exchange, Upstream upstream, String cluster) implements FederationLink {
+        @Override
+        public VhostName vhost() {
+            return exchange.name().vhost();
+        }
+
+        @Override
+        public String name() {
+            return exchange.name().value();
+        }
+
         /** Returns the name of the exchange at the upstream. */
         String remoteName() {
-            return upstream.exchange() == null ? name : upstream.exchange();
+            return upstream.exchange() == null ? name() : upstream.exchange();
         }
 
         /** Returns the upstream queue's name. It matches RabbitMQ's, so a migrated cluster reuses the same queue. */
         private String upstreamQueueName() {
             String remoteVhost = upstream.addresses().get(0).vhostName();
-            String target = !remoteVhost.equals(vhost.value())
-                    ? cluster + ":" + vhost + ":" + name
-                    : remoteName().equals(name) ? cluster : cluster + ":" + name;
+            String target = !remoteVhost.equals(vhost().value())
+                    ? cluster + ":" + vhost() + ":" + name()
+                    : remoteName().equals(name()) ? cluster : cluster + ":" + name();
             return "federation: " + remoteName() + " -> " + target;
         }
 
         @Override
         public String displayName() {
-            return "the federation link of exchange '" + name + "' in vhost '" + vhost + "' with upstream '"
+            return "the federation link of exchange '" + name() + "' in vhost '" + vhost() + "' with upstream '"
                     + upstream.name() + "'";
+        }
+
+        /** Declares a missing upstream exchange with the properties of the local one. */
+        @Override
+        public Declarations sourceDeclarations() {
+            return new Declarations(List.of(new Declarations.ExchangeStep(new ExchangeSpec(
+                    remoteName(),
+                    exchange.type(),
+                    exchange.isDurable(),
+                    exchange.isAutoDelete(),
+                    exchange.isInternal(),
+                    exchange.arguments()))));
         }
 
         @Override
         public SourceSettings source() {
             SourceSpec spec = new SourceSpec.FederatedExchange(
                     remoteName(),
-                    new ExchangeName(vhost, name),
+                    exchange.name(),
                     upstreamQueueName(),
                     upstream.queueArguments(),
                     upstream.deletesQueues());
@@ -113,7 +139,7 @@ public sealed interface FederationLink extends BridgePlan {
 
         @Override
         public TargetSettings target() {
-            return new TargetSettings(localAddresses(vhost), null, name, Map.of(), false);
+            return new TargetSettings(localAddresses(vhost()), null, name(), Map.of(), false);
         }
 
         @Override
@@ -123,43 +149,55 @@ public sealed interface FederationLink extends BridgePlan {
 
         @Override
         public Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
-            return new BindingPropagator(cluster, new ExchangeName(vhost, name), suffix, upstream.maxHops())
-                    .upstreamBindings(image.bindingsFrom(new ExchangeName(vhost, name)));
+            return new BindingPropagator(cluster, exchange.name(), suffix, upstream.maxHops())
+                    .upstreamBindings(image.bindingsFrom(exchange.name()));
         }
     }
 
     /** Federates a queue, whose idle consumers then also receive messages from a queue at the upstream. */
-    record QueueLink(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
-            implements FederationLink {
+    record QueueLink(QueueDefinition queue, Upstream upstream) implements FederationLink {
         /** A low consumer priority, so that the upstream's own consumers are served first. */
         private static final Map<String, Object> LOW_PRIORITY = Map.of("x-priority", -1);
 
+        @Override
+        public VhostName vhost() {
+            return queue.name().vhost();
+        }
+
+        @Override
+        public String name() {
+            return queue.name().value();
+        }
+
         /** Returns the name of the queue at the upstream. */
         String remoteName() {
-            return upstream.queue() == null ? name : upstream.queue();
+            return upstream.queue() == null ? name() : upstream.queue();
         }
 
         @Override
         public String displayName() {
-            return "the federation link of queue '" + name + "' in vhost '" + vhost + "' with upstream '"
+            return "the federation link of queue '" + name() + "' in vhost '" + vhost() + "' with upstream '"
                     + upstream.name() + "'";
         }
 
         @Override
         public SourceSettings source() {
-            SourceSpec queue = new SourceSpec.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
+            // A missing queue is declared like the local one, so that the same application can redeclare it there.
+            Map<String, Object> arguments = new TreeMap<>(queue.arguments());
+            arguments.keySet().removeAll(queue.type().inapplicableArguments());
+            SourceSpec spec = new SourceSpec.Queue(remoteName(), queue.isDurable(), queue.isAutoDelete(), arguments);
             return new SourceSettings(
-                    upstream.addresses(), queue, LOW_PRIORITY, upstream.prefetch(), SourceSettings.UNLIMITED, true);
+                    upstream.addresses(), spec, LOW_PRIORITY, upstream.prefetch(), SourceSettings.UNLIMITED, true);
         }
 
         @Override
         public TargetSettings target() {
-            return new TargetSettings(localAddresses(vhost), name, null, Map.of(), upstream.keepsOrigin());
+            return new TargetSettings(localAddresses(vhost()), name(), null, Map.of(), upstream.keepsOrigin());
         }
 
         @Override
         public QueueName colocatedQueue() {
-            return new QueueName(vhost, name);
+            return queue.name();
         }
 
         @Override

@@ -80,7 +80,7 @@ public final class FederationPlanner implements Planner {
         plans.tryPlan(
                 subject,
                 () -> upstreams.planLinks(subject, matchers.forExchange(image, exchange.name()), upstream -> {
-                    FederationLink.ExchangeLink link = new FederationLink.ExchangeLink(vhost, name, upstream, cluster);
+                    FederationLink.ExchangeLink link = new FederationLink.ExchangeLink(exchange, upstream, cluster);
                     plans.add(taskName(EXCHANGE_PREFIX, link, link.remoteName()), link);
                 }));
     }
@@ -96,8 +96,7 @@ public final class FederationPlanner implements Planner {
         plans.tryPlan(
                 subject,
                 () -> upstreams.planLinks(subject, matchers.forQueue(image, queue), upstream -> {
-                    FederationLink.QueueLink link = new FederationLink.QueueLink(
-                            vhost, name, upstream, queue.isDurable(), queue.isAutoDelete());
+                    FederationLink.QueueLink link = new FederationLink.QueueLink(queue, upstream);
                     plans.add(taskName(QUEUE_PREFIX, link, link.remoteName()), link);
                 }));
     }

@@ -167,6 +167,42 @@ class FederationLinksTest {
         assertThat(link().isEmpty()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"socket", "local"})
+    void aMissingUpstreamExchangeIsDeclaredLikeTheLocalOne(String way) throws Exception {
+        Map<String, Object> arguments = Map.of("alternate-exchange", "amq.fanout");
+        channel.exchangeDeclare(name, "topic", true, false, arguments);
+        channel.queueDeclare("q" + name, true, false, false, Map.of());
+        channel.queueBind("q" + name, name, "a.*");
+        federate(way.equals("socket") ? socket() : "amqp:///up", Map.of("exchange", "far" + name));
+        awaitRunning();
+
+        publish("far" + name, "a.1", "one");
+
+        assertThat(new String(awaitMessage("q" + name).getBody(), UTF_8)).isEqualTo("one");
+        upstream.exchangeDeclare("far" + name, "topic", true, false, arguments);
+    }
+
+    @Test
+    void anExistingUpstreamExchangeKeepsItsType() throws Exception {
+        upstream.exchangeDeclare(name, "fanout", false);
+        channel.exchangeDeclare(name, "topic", true);
+        federate(socket(), Map.of());
+        awaitRunning();
+        ControlFixture.expect(200, "\"type\":\"fanout\"", node.get("/exchanges/up/" + name));
+    }
+
+    @Test
+    void aMissingUpstreamQueueIsDeclaredLikeTheLocalOne() throws Exception {
+        Map<String, Object> arguments = Map.of("x-queue-type", "quorum", "x-max-length", 7);
+        channel.queueDeclare(name, true, false, false, arguments);
+        federate(socket(), Map.of());
+        awaitRunning();
+
+        ControlFixture.expect(200, "\"x-max-length\":7", node.get("/queues/up/" + name));
+        upstream.queueDeclare(name, true, false, false, arguments);
+    }
+
     /** Else messages would go round in circles. */
     @Test
     void aMessageGoesAsFarAsTheHopsAllow() throws Exception {
