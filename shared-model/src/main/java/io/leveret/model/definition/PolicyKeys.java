@@ -25,6 +25,10 @@ public final class PolicyKeys {
     public static final String MAX_IN_MEMORY_BYTES = "max-in-memory-bytes";
     public static final String DELIVERY_LIMIT = "delivery-limit";
     public static final String CONSUMER_TIMEOUT = "consumer-timeout";
+    public static final String CONSUMER_DISCONNECTED_TIMEOUT = "consumer-disconnected-timeout";
+    public static final String DELAYED_RETRY_TYPE = "delayed-retry-type";
+    public static final String DELAYED_RETRY_MIN = "delayed-retry-min";
+    public static final String DELAYED_RETRY_MAX = "delayed-retry-max";
     public static final String OVERFLOW = "overflow";
     public static final String QUEUE_MODE = "queue-mode";
     public static final String QUEUE_VERSION = "queue-version";
@@ -45,6 +49,12 @@ public final class PolicyKeys {
     public static final String FEDERATION_UPSTREAM_SET = "federation-upstream-set";
     public static final String FEDERATION_UPSTREAM_PATTERN = "federation-upstream-pattern";
 
+    /**
+     * The value of {@link #DELIVERY_LIMIT} for no limit, as in RabbitMQ 4. Release 1.1.0 also reads it as no limit.
+     * Other negative values are invalid, because that release would drop each requeued message.
+     */
+    public static final long NO_DELIVERY_LIMIT = -1;
+
     /** Keys for which the lower value applies if both a policy and an operator policy define them. */
     public static final Set<String> LIMITS = Set.of(
             EXPIRES,
@@ -58,7 +68,16 @@ public final class PolicyKeys {
     /** The only keys that an operator policy may have. */
     public static final Set<String> OPERATOR = Stream.concat(
                     LIMITS.stream(),
-                    Stream.of(HA_MODE, HA_PARAMS, HA_SYNC_MODE, OVERFLOW, QUEUE_VERSION, TARGET_GROUP_SIZE))
+                    Stream.of(
+                            HA_MODE,
+                            HA_PARAMS,
+                            HA_SYNC_MODE,
+                            OVERFLOW,
+                            QUEUE_VERSION,
+                            TARGET_GROUP_SIZE,
+                            DELAYED_RETRY_TYPE,
+                            DELAYED_RETRY_MIN,
+                            DELAYED_RETRY_MAX))
             .collect(Collectors.toUnmodifiableSet());
 
     /** Keys for quorum queues and streams. A policy with one of these does not match any classic queue. */

@@ -56,13 +56,20 @@ public final class PolicyPrecedence {
     private static boolean policyValueWins(String key, Object policyValue, Object operatorValue) {
         return switch (ofOperatorPolicy(key)) {
             case LOWER ->
-                policyValue instanceof Number a && operatorValue instanceof Number b && a.longValue() <= b.longValue();
+                policyValue instanceof Number a && operatorValue instanceof Number b && limit(key, a) <= limit(key, b);
             case MORE_REPLICAS ->
                 key.equals(PolicyKeys.HA_MODE)
                         ? rank(policyValue) >= rank(operatorValue)
                         : hasLargerParams(policyValue, operatorValue);
             case OPERATOR_POLICY, ARGUMENT -> false;
         };
+    }
+
+    /** Converts the value of a limit to a number that is {@link Long#MAX_VALUE} if there is no limit. */
+    public static long limit(String key, Number value) {
+        boolean isUnlimited =
+                key.equals(PolicyKeys.DELIVERY_LIMIT) && value.longValue() == PolicyKeys.NO_DELIVERY_LIMIT;
+        return isUnlimited ? Long.MAX_VALUE : value.longValue();
     }
 
     private static int rank(Object mode) {
@@ -91,8 +98,8 @@ public final class PolicyPrecedence {
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = arguments.get(ARGUMENT_PREFIX + key);
         Object policyValue = policy.get(key);
-        if (policyValue instanceof Number limit && ofArgument(key) == Rule.LOWER) {
-            return argument instanceof Number argumentValue && argumentValue.longValue() <= limit.longValue();
+        if (policyValue instanceof Number policyLimit && ofArgument(key) == Rule.LOWER) {
+            return argument instanceof Number argumentValue && limit(key, argumentValue) <= limit(key, policyLimit);
         }
         return policyValue instanceof String ? argument instanceof String : argument != null;
     }

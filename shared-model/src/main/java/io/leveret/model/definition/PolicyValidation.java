@@ -216,7 +216,11 @@ public final class PolicyValidation {
         put(checks, PolicyKeys.MAX_LENGTH_BYTES, intAtLeast(0), " is not a valid maximum length in bytes");
         put(checks, PolicyKeys.MAX_IN_MEMORY_LENGTH, intAtLeast(0), " is not a valid maximum memory in bytes");
         put(checks, PolicyKeys.MAX_IN_MEMORY_BYTES, intAtLeast(0), " is not a valid maximum memory in bytes");
-        put(checks, PolicyKeys.DELIVERY_LIMIT, intAtLeast(0), " is not a valid delivery limit");
+        put(
+                checks,
+                PolicyKeys.DELIVERY_LIMIT,
+                intAtLeast(PolicyKeys.NO_DELIVERY_LIMIT),
+                " is not a valid delivery limit");
         put(
                 checks,
                 PolicyKeys.OVERFLOW,
@@ -244,7 +248,23 @@ public final class PolicyValidation {
         put(checks, PolicyKeys.CONSUMER_TIMEOUT, intAtLeast(0), " is not a valid consumer timeout");
         put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, intAtLeast(1), " is not a valid cluster size");
         put(checks, PolicyKeys.TARGET_GROUP_SIZE, intAtLeast(0), " is not a valid target group size");
+        addRabbitMq4Checks(checks);
         return checks;
+    }
+
+    private static void addRabbitMq4Checks(Map<String, Check> checks) {
+        put(
+                checks,
+                PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT,
+                intAtLeast(0),
+                " is not a valid consumer disconnected timeout");
+        put(
+                checks,
+                PolicyKeys.DELAYED_RETRY_TYPE,
+                oneOf("disabled", "all", "failed", "returned"),
+                " is not a valid delayed retry type");
+        put(checks, PolicyKeys.DELAYED_RETRY_MIN, intAtLeast(1), " is not a valid minimum retry delay");
+        put(checks, PolicyKeys.DELAYED_RETRY_MAX, intAtLeast(1), " is not a valid maximum retry delay");
     }
 
     private static void put(Map<String, Check> checks, String key, Predicate<Object> isValid, String suffix) {

@@ -58,6 +58,9 @@ public enum QueueType {
     /** The queue argument that selects the type. */
     public static final String ARGUMENT = "x-queue-type";
 
+    /** A value of {@link #ARGUMENT} that means the same as a missing argument. */
+    public static final String UNDEFINED = "undefined";
+
     /** The types that clients may declare. */
     public static final List<QueueType> DECLARABLE = List.of(CLASSIC, QUORUM);
 
@@ -116,7 +119,7 @@ public enum QueueType {
         return "rabbit_" + keyword + "_queue";
     }
 
-    /** Returns the queue arguments that do not apply to this queue type. */
+    /** Returns the queue arguments that RabbitMQ 3.13 refuses for this queue type. */
     public Set<String> inapplicableArguments() {
         return inapplicableArguments;
     }

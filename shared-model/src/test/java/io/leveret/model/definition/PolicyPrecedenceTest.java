@@ -33,4 +33,16 @@ class PolicyPrecedenceTest {
                 .map(key -> PolicyPrecedence.value(key, arguments, policy))
                 .containsExactly(5L, 1, "drop-head", 3L, null);
     }
+
+    @Test
+    void anyDeliveryLimitWinsOverNone() {
+        Map<String, Object> none = Map.of("delivery-limit", -1L);
+        Map<String, Object> five = Map.of("delivery-limit", 5L);
+        assertThat(PolicyPrecedence.merge(none, five)).isEqualTo(five);
+        assertThat(PolicyPrecedence.merge(five, none)).isEqualTo(five);
+        assertThat(PolicyPrecedence.value("delivery-limit", Map.of("x-delivery-limit", -1), five))
+                .isEqualTo(5L);
+        assertThat(PolicyPrecedence.value("delivery-limit", Map.of("x-delivery-limit", 0), none))
+                .isEqualTo(0);
+    }
 }

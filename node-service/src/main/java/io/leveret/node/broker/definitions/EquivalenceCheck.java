@@ -128,10 +128,12 @@ public final class EquivalenceCheck {
         return Objects.deepEquals(a, b);
     }
 
-    /** A missing x-queue-type means classic. */
     private static boolean isSameQueueType(String name, @Nullable Object a, @Nullable Object b) {
-        String classic = QueueType.CLASSIC.keyword();
-        return name.equals(QueueType.ARGUMENT)
-                && Objects.requireNonNullElse(a, classic).equals(Objects.requireNonNullElse(b, classic));
+        return name.equals(QueueType.ARGUMENT) && isClassic(a) && isClassic(b);
+    }
+
+    /** A missing x-queue-type means classic, as does "undefined", which early releases stored. */
+    private static boolean isClassic(@Nullable Object type) {
+        return type == null || QueueType.UNDEFINED.equals(type) || QueueType.CLASSIC.hasKeyword(type);
     }
 }

@@ -88,7 +88,9 @@ public record QueueSettings(
     }
 
     private static long limit(String key, Map<String, Object> args, Map<String, Object> policy) {
-        return longOrDefault(PolicyPrecedence.value(key, args, policy), UNLIMITED);
+        return PolicyPrecedence.value(key, args, policy) instanceof Number value
+                ? PolicyPrecedence.limit(key, value)
+                : UNLIMITED;
     }
 
     private static long longOrDefault(@Nullable Object value, long defaultValue) {

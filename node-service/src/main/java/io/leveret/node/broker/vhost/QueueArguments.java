@@ -2,6 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
+import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DelayQueue;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
 final class QueueArguments {
     private static final String DLX_ARGUMENT = "x-dead-letter-exchange";
+    private static final String LOCATOR_ARGUMENT = "x-queue-leader-locator";
     /** Maximum value of x-expires and x-message-ttl, in milliseconds: ten years. */
     private static final long MAX_TTL_MILLIS = 315_360_000_000L;
 
@@ -24,6 +26,10 @@ final class QueueArguments {
     private static final Map<String, Rule> RULES = rules();
 
     private QueueArguments() {}
+
+    static boolean isKnown(String argument) {
+        return argument.equals(DLX_ARGUMENT) || RULES.containsKey(argument);
+    }
 
     /** Returns an error message if the queue cannot be created. */
     static Optional<String> validate(QueueDefinition queue) {
@@ -79,6 +85,7 @@ final class QueueArguments {
         }
         return args.keySet().stream()
                 .filter(type.inapplicableArguments()::contains)
+                .filter(name -> !name.equals(LOCATOR_ARGUMENT)) // applies to every type, as in RabbitMQ 4
                 .sorted()
                 .findFirst()
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type " + type.moduleName());
@@ -121,11 +128,15 @@ final class QueueArguments {
                 (value, args) -> value instanceof Boolean ? Optional.empty() : unacceptableType(value));
         rules.put("x-queue-master-locator", oneOf("queue leader locator", "client-local", "min-masters", "random"));
         rules.put(
-                "x-queue-leader-locator",
-                oneOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
+                LOCATOR_ARGUMENT, oneOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
         rules.put(QueueType.ARGUMENT, oneOf("queue type", QueueType.keywords().toArray(String[]::new)));
         rules.put("x-consumer-timeout", numberUpTo(Long.MAX_VALUE, ""));
-        rules.put("x-delivery-limit", numberUpTo(Long.MAX_VALUE, ""));
+        rules.put(
+                "x-delivery-limit",
+                (value, args) -> checkInteger(value)
+                        .or(() -> asLong(value) == PolicyKeys.NO_DELIVERY_LIMIT
+                                ? Optional.empty()
+                                : checkRange(asLong(value), Long.MAX_VALUE, "")));
         rules.put(
                 "x-quorum-initial-group-size",
                 (value, args) -> checkInteger(value)

@@ -118,6 +118,7 @@ final class QueueDeclarations {
 
     private QueueDefinition definition(QueueDeclaration requested) {
         Map<String, Object> args = new HashMap<>(requested.arguments());
+        args.remove(QueueType.ARGUMENT, QueueType.UNDEFINED);
         String type = services.definitions().image().vhostSettings(vhost).defaultQueueType();
         boolean usesDefaultType = requested.isDurable()
                 && !requested.isExclusive()

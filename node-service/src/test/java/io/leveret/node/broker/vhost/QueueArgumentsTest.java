@@ -64,6 +64,8 @@ class QueueArgumentsTest {
     @Test
     void quorumQueuesHaveArgumentsOfTheirOwn() {
         assertThat(quorum("x-delivery-limit", 5)).isEmpty();
+        assertThat(quorum("x-delivery-limit", -1)).isEmpty();
+        assertThat(quorum("x-delivery-limit", -2).orElseThrow()).endsWith("{value_negative,-2}");
         assertThat(quorum("x-quorum-initial-group-size", 5)).isEmpty();
         assertThat(quorum("x-quorum-initial-group-size", 0))
                 .contains("invalid arg 'x-quorum-initial-group-size' for queue 'q' in vhost '/': {value_zero,0}");
@@ -75,7 +77,7 @@ class QueueArgumentsTest {
 
     @Test
     void anArgumentOfAnotherTypeOfQueueIsRefused() {
-        for (String name : new String[] {"x-delivery-limit", "x-max-in-memory-length", "x-queue-leader-locator"}) {
+        for (String name : new String[] {"x-delivery-limit", "x-max-in-memory-length"}) {
             assertThat(fault(name, 5)).as(name).endsWith("'" + name + OF_TYPE + "classic_queue");
         }
         for (String name : new String[] {"x-max-age", "x-max-priority", "x-queue-version", "x-queue-master-locator"}) {
