@@ -1,10 +1,11 @@
 package io.leveret.node.bridge.shovel;
 
+import io.leveret.model.Causes;
+import io.leveret.model.TextFile;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.plan.Declarations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,9 +45,9 @@ public final class ShovelFile {
     /** Reads the shovels from a file, in file order. Blocking. */
     public static List<ShovelDefinition> read(Path file) throws InvalidFileException {
         try {
-            return read(file.toString(), Files.readString(file));
+            return read(file.toString(), TextFile.read(file));
         } catch (IOException e) {
-            throw new InvalidFileException(file.toString(), "the file cannot be read");
+            throw new InvalidFileException(file.toString(), "the file cannot be read: " + Causes.describe(e));
         }
     }
 

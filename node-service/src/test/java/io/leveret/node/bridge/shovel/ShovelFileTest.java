@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.VhostName;
+import io.leveret.testing.SavedAs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ShovelFileTest {
     private static final String ENDS = "'src-uri':'amqp://','src-queue':'a','dest-uri':'amqp://u:secret@b'";
@@ -61,6 +63,17 @@ class ShovelFileTest {
     @Test
     void aMissingFileIsNamed() {
         assertThatThrownBy(() -> ShovelFile.read(directory.resolve("none.json")))
-                .hasMessageEndingWith("none.json: the file cannot be read");
+                .hasMessageContaining("none.json: the file cannot be read: ");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theEncodingOfTheFileDoesNotMatter(SavedAs form, @TempDir Path directory) throws Exception {
+        String json = "{\"s\": {\"src-uri\": \"amqp://\",\n\"src-queue\": \"q\", \"dest-uri\": \"amqp://\"}}\n";
+        Path file = Files.write(directory.resolve("shovels.json"), form.encode(json));
+
+        assertThat(ShovelFile.read(file))
+                .extracting(ShovelDefinition::sourceQueue)
+                .containsExactly("q");
     }
 }
