@@ -15,6 +15,9 @@ public record ParameterDefinition(
         Object value,
         @Nullable Creator creator) {
 
+    public static final String VHOST_LIMITS = "vhost-limits";
+    public static final String OPERATOR_POLICY = "operator_policy";
+
     /** Returns a copy with the given creator. */
     public ParameterDefinition by(@Nullable Creator user) {
         return new ParameterDefinition(vhost, component, name, value, user);
@@ -22,7 +25,7 @@ public record ParameterDefinition(
 
     /** Returns whether changing the parameter requires the administrator tag rather than the policymaker tag. */
     public static boolean isForAdministrators(String component, Object value) {
-        return component.equals("vhost-limits") || isStandbyLink(component, value);
+        return component.equals(VHOST_LIMITS) || component.equals(OPERATOR_POLICY) || isStandbyLink(component, value);
     }
 
     /** Returns whether the parameter is a standby replication shovel, whose URIs hold an administrator password. */

@@ -25,7 +25,7 @@ public record MigrationReport(
         @Nullable String test,
         @Nullable Boolean empty,
         @Nullable String left) {
-    /** Returns a warning about queues that get a different policy or fewer mirrors, or "" if there are none. */
+    /** Returns a warning about queues that get a different policy or fewer mirrors, or lose a setting; "" if none. */
     public String policyWarning() {
         long queues = findings.stream()
                 .filter(finding ->
@@ -33,7 +33,8 @@ public record MigrationReport(
                 .count();
         return queues == 0
                 ? ""
-                : (queues == 1 ? "1 queue gets" : queues + " queues get") + " another policy or fewer mirrors here.";
+                : (queues == 1 ? "1 queue gets" : queues + " queues get")
+                        + " another policy, fewer mirrors or fewer features here.";
     }
 
     /** Returns why the old cluster's data must be kept after the migration, or null if it is verified to be empty. */

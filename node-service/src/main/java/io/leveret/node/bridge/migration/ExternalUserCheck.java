@@ -3,6 +3,7 @@ package io.leveret.node.bridge.migration;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.ChainLink;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Finds another cluster's LDAP, OAuth 2 and HTTP users, which do not migrate with its definitions. Deterministic. */
 public final class ExternalUserCheck {
     private static final String PLUGIN_PREFIX = "rabbitmq_auth_backend_";
-    private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
+    private static final String OAUTH2 = "oauth2";
+    private static final List<String> BACKENDS = List.of("http", "ldap", OAUTH2);
 
     /** The user names that RabbitMQ reports for the internal connections of its shovels and federation links. */
     private static final Set<String> INTERNAL_USERS = Set.of("", "none", "rmq-internal");
@@ -27,9 +30,14 @@ public final class ExternalUserCheck {
      * @param connections the response from {@code /api/connections}
      * @param nodes the response from {@code /api/nodes}, which lists no plugins if statistics are disabled
      * @param chain the authentication backends of this node
+     * @param expiryGrace how long a connection stays open here after its token has expired; null for no limit
      */
     public static List<MigrationFinding> findings(
-            JsonNode definitions, JsonNode connections, JsonNode nodes, List<ChainLink> chain) {
+            JsonNode definitions,
+            JsonNode connections,
+            JsonNode nodes,
+            List<ChainLink> chain,
+            @Nullable Duration expiryGrace) {
         Set<String> backends = chain.stream()
                 .flatMap(link -> Stream.of(link.authn(), link.authz()))
                 .filter(backend -> !backend.equals(AuthBackend.INTERNAL))
@@ -46,9 +54,23 @@ public final class ExternalUserCheck {
                                 + advice("auth_" + backend + ".*")));
             }
         }
+        if (expiryGrace != null && (backends.contains(OAUTH2) || isEnabled(PLUGIN_PREFIX + OAUTH2, nodes))) {
+            findings.add(expiryFinding(expiryGrace));
+        }
         undefinedUsers(definitions, connections)
                 .forEach((user, count) -> findings.add(userFinding(user, count, backends)));
         return findings;
+    }
+
+    private static MigrationFinding expiryFinding(Duration grace) {
+        return new MigrationFinding(
+                "plugins",
+                null,
+                PLUGIN_PREFIX + OAUTH2,
+                MigrationFinding.DIFFERENT,
+                "keeps an AMQP 0-9-1 connection open after its token has expired, but this cluster closes it after "
+                        + grace.toSeconds() + " s. If your clients do not renew their tokens, set"
+                        + " LEVERET_AUTH_EXPIRY_GRACE_SECONDS=never on every node");
     }
 
     private static boolean isEnabled(String plugin, JsonNode nodes) {

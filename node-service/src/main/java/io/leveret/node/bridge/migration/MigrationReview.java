@@ -20,15 +20,13 @@ public final class MigrationReview {
 
     private static final Set<String> KNOWN_LISTENERS =
             Set.of("amqp", "amqp/ssl", "clustering", "http", "https", "http/prometheus", "https/prometheus");
-    private static final Set<String> HONOURED_QUORUM_KEYS =
-            Set.of(PolicyKeys.DELIVERY_LIMIT, PolicyKeys.QUEUE_LEADER_LOCATOR);
     private static final String NAME = "name";
     private static final String QUEUES = "queues";
 
     private final JsonNode definitions;
     private final Map<String, JsonNode> liveQueues = new HashMap<>();
     private final BiFunction<String, JsonNode, @Nullable String> validator;
-    private final Difference policyDiff;
+    private final Difference importDiff;
     private final Predicate<String> isLocalUser;
     private final List<MigrationFinding> findings = new ArrayList<>();
 
@@ -36,19 +34,19 @@ public final class MigrationReview {
      * @param definitions a definitions file
      * @param queues the response from {@code /api/queues}; empty if the other cluster was not queried
      * @param validator returns why an object of a given kind cannot be imported, or null if it can
-     * @param policyDiff describes how a policy, or a queue's policy or mirrors, would differ in this cluster
+     * @param importDiff describes how an object would behave differently once it is imported
      * @param isLocalUser tests whether this cluster has a user with the given name
      */
     public MigrationReview(
             JsonNode definitions,
             JsonNode queues,
             BiFunction<String, JsonNode, @Nullable String> validator,
-            Difference policyDiff,
+            Difference importDiff,
             Predicate<String> isLocalUser) {
         this.definitions = definitions;
         queues.forEach(queue -> liveQueues.put(queueKey(queue), queue));
         this.validator = validator;
-        this.policyDiff = policyDiff;
+        this.importDiff = importDiff;
         this.isLocalUser = isLocalUser;
     }
 
@@ -88,7 +86,7 @@ public final class MigrationReview {
         reviewAll("topic_permissions", json -> null);
         reviewAll("global_parameters", json -> null);
         reviewAll("parameters", MigrationReview::parameterNote);
-        reviewAll("policies", MigrationReview::policyNote);
+        reviewAll("policies", json -> null);
         reviewAll(QUEUES, json -> null);
         reviewAll("exchanges", json -> null);
         reviewAll("bindings", json -> null);
@@ -105,7 +103,7 @@ public final class MigrationReview {
     private void reviewAll(String kind, Difference diff) {
         for (JsonNode object : definitions.path(kind)) {
             String error = validator.apply(kind, object);
-            String note = error == null ? joinNotes(policyDiff.describe(object), diff.describe(object)) : error;
+            String note = error == null ? joinNotes(importDiff.describe(object), diff.describe(object)) : error;
             String result = error != null
                     ? MigrationFinding.IMPOSSIBLE
                     : note == null ? MigrationFinding.SAME : MigrationFinding.DIFFERENT;
@@ -147,15 +145,6 @@ public final class MigrationReview {
 
     private static @Nullable String parameterNote(JsonNode parameter) {
         return isDeferred(parameter) ? "is added when the migration is finished, so that it does not work twice" : null;
-    }
-
-    private static @Nullable String policyNote(JsonNode policy) {
-        for (String key : PolicyKeys.NOT_FOR_CLASSIC_QUEUES) {
-            if (policy.path("definition").has(key) && !HONOURED_QUORUM_KEYS.contains(key)) {
-                return "applies to quorum queues only, where " + key + " has no effect here";
-            }
-        }
-        return null;
     }
 
     /** Returns a warning about a condition that could stop the queue's migration, or null if there is none. */

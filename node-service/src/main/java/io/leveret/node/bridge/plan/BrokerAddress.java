@@ -166,6 +166,11 @@ public record BrokerAddress(
         return new BrokerAddress("amqp:///" + PercentEncoding.encode(vhost.value()), true, vhost.value());
     }
 
+    /** Returns the address of the same vhost in this cluster, whichever host the URI names. */
+    public BrokerAddress asLocal() {
+        return new BrokerAddress(uri, true, "".equals(vhost) ? null : vhost);
+    }
+
     /** Returns this address, with the given vhost as the default if the URI has none. */
     public BrokerAddress withDefaultVhost(VhostName defaultVhost) {
         return vhost == null ? new BrokerAddress(uri, isLocal, defaultVhost.value()) : this;

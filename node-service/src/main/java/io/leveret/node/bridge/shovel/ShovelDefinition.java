@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The definition of one shovel, from its runtime parameter or from a node's configuration.
  *
  * @param creator the user whose permissions apply in this cluster; null for the CLI, which is unrestricted
+ * @param consumerTag the consumer tag at the source; empty for a generated one
  * @param isPaused whether an operator has paused the shovel
  * @param definitionsApi the API from which the source cluster's definitions are imported; null to import none
  * @param file the local file that defines a static shovel; null for a dynamic shovel, which is a parameter
@@ -30,6 +31,7 @@ public record ShovelDefinition(
         String name,
         @Nullable Creator creator,
         SourceSettings source,
+        String consumerTag,
         TargetSettings target,
         ShovelPublishOptions options,
         AckMode ackMode,
@@ -46,6 +48,7 @@ public record ShovelDefinition(
                 name,
                 creator,
                 source,
+                consumerTag,
                 target,
                 options,
                 ackMode,

@@ -11,6 +11,7 @@ import io.leveret.node.bridge.plan.Declarations;
 import io.leveret.node.bridge.plan.SourceSettings;
 import io.leveret.node.bridge.plan.SourceSpec;
 import io.leveret.node.bridge.plan.TargetSettings;
+import io.leveret.node.cluster.metadata.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class ShovelReader {
     private static final int MAX_PREFETCH = 65_535;
     private static final int DEFAULT_RECONNECT_SECONDS = 5;
     private static final String AMQP_091 = "amqp091";
+    /** The protocol of an endpoint in this cluster. Only the vhost of its URI matters. */
+    private static final String LOCAL = "local";
+
     private static final String DEFINITIONS_URI_KEY = "src-definitions-uri";
 
     /** Maps legacy key names to their current names. */
@@ -42,6 +46,9 @@ public final class ShovelReader {
             "publish-properties", "dest-publish-properties",
             "add-forward-headers", "dest-add-forward-headers",
             "add-timestamp-header", "dest-add-timestamp-header");
+
+    /** The keys that RabbitMQ 4 added. */
+    private static final Set<String> RABBITMQ_4_KEYS = Set.of("src-consumer-name", "internal", "internal_owner");
 
     private static final Set<String> KNOWN_KEYS = Set.of(
             "src-protocol",
@@ -91,11 +98,20 @@ public final class ShovelReader {
         return reader.errors.isEmpty() ? shovel : null;
     }
 
+    /** Returns whether the parameter is a shovel that needs {@link Feature#LOCAL_SHOVELS}. */
+    public static boolean needsFeatureFlag(ParameterDefinition parameter) {
+        return parameter.component().equals(COMPONENT)
+                && parameter.value() instanceof Map<?, ?> value
+                && (LOCAL.equals(value.get("src-protocol"))
+                        || LOCAL.equals(value.get("dest-protocol"))
+                        || RABBITMQ_4_KEYS.stream().anyMatch(value::containsKey));
+    }
+
     private ShovelDefinition read() {
         if (parameter.value() instanceof Map<?, ?> raw) {
             new TreeMap<>(raw).forEach((key, value) -> {
                 String name = LEGACY_KEYS.getOrDefault(String.valueOf(key), String.valueOf(key));
-                if (KNOWN_KEYS.contains(name)) {
+                if (KNOWN_KEYS.contains(name) || RABBITMQ_4_KEYS.contains(name)) {
                     values.putIfAbsent(name, value);
                 } else {
                     errors.add("Key \"" + key + "\" is not known in " + parameter.name());
@@ -109,11 +125,9 @@ public final class ShovelReader {
             errors.add("Must specify 'src-exchange' or 'src-queue'");
         }
         checkMutuallyExclusive("dest-exchange", "dest-queue");
-        checkProtocol("src-protocol");
-        checkProtocol("dest-protocol");
         AckMode mode = readAckMode();
         TargetSettings target = new TargetSettings(
-                readAddresses("dest-uri"),
+                readAddresses("dest-uri", "dest-protocol"),
                 readName("dest-queue"),
                 readName("dest-exchange"),
                 readObject("dest-queue-args"),
@@ -128,6 +142,7 @@ public final class ShovelReader {
                 parameter.name(),
                 parameter.creator(),
                 readSource(mode),
+                Objects.requireNonNullElse(readName("src-consumer-name"), ""),
                 target,
                 options,
                 mode,
@@ -164,12 +179,6 @@ public final class ShovelReader {
         }
     }
 
-    private void checkProtocol(String key) {
-        if (!AMQP_091.equals(values.getOrDefault(key, AMQP_091))) {
-            errors.add(key + " must be " + AMQP_091 + ": this broker has no shovels for other protocols");
-        }
-    }
-
     private SourceSettings readSource(AckMode mode) {
         long prefetch = readNumber("src-prefetch-count", DEFAULT_PREFETCH, 0, MAX_PREFETCH);
         String queue = readName("src-queue");
@@ -181,7 +190,7 @@ public final class ShovelReader {
                         Objects.requireNonNullElse(readName("src-exchange-key"), ""),
                         arguments);
         return new SourceSettings(
-                readAddresses("src-uri"),
+                readAddresses("src-uri", "src-protocol"),
                 spec,
                 readObject("src-consumer-args"),
                 prefetch == 0 ? DEFAULT_PREFETCH : (int) prefetch,
@@ -225,6 +234,16 @@ public final class ShovelReader {
         }
         errors.add("src-delete-after must be never, queue-length or a number from 0, actually was " + raw);
         return SourceSettings.UNLIMITED;
+    }
+
+    private List<BrokerAddress> readAddresses(String uriKey, String protocolKey) {
+        Object protocol = values.getOrDefault(protocolKey, AMQP_091);
+        if (LOCAL.equals(protocol)) {
+            return readAddresses(uriKey).stream().map(BrokerAddress::asLocal).toList();
+        } else if (!AMQP_091.equals(protocol)) {
+            errors.add(protocolKey + " must be amqp091 or local: this broker has no shovels for other protocols");
+        }
+        return readAddresses(uriKey);
     }
 
     private List<BrokerAddress> readAddresses(String key) {

@@ -24,11 +24,14 @@ public final class DefinitionsFile {
     /** Matches RabbitMQ versions up to 3.5, which supported only MD5 and so export no hashing algorithm. */
     private static final Pattern MD5_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
 
+    private static final Pattern RABBITMQ_4_OR_LATER = Pattern.compile("([4-9]|[1-9][0-9])\\..*");
+
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
     private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
     private final @Nullable VhostName targetVhost;
     private boolean hasPolicyList;
     private boolean isFromLeveret;
+    private boolean isFromRabbitMq4;
 
     /** @param targetVhost the vhost to import all objects into; null to use each object's vhost field */
     DefinitionsFile(@Nullable VhostName targetVhost) {
@@ -44,6 +47,9 @@ public final class DefinitionsFile {
     DefinitionsFile add(String prefix, JsonNode json) {
         hasPolicyList |= json.has("policies");
         isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
+        isFromRabbitMq4 |= Stream.of("rabbit_version", "rabbitmq_version")
+                .map(field -> json.path(field).asString(""))
+                .anyMatch(RABBITMQ_4_OR_LATER.asMatchPredicate());
         CLUSTER_SECTIONS.forEach(kind -> add(prefix, json, kind));
         VHOST_SECTIONS.forEach(kind -> add(prefix, json, kind));
         return this;
@@ -95,6 +101,11 @@ public final class DefinitionsFile {
     /** Whether Leveret exported the file. Any other file is assumed to be written for RabbitMQ. */
     boolean isFromLeveret() {
         return isFromLeveret;
+    }
+
+    /** Whether RabbitMQ 4.0 or later exported the file. */
+    boolean isFromRabbitMq4() {
+        return isFromRabbitMq4;
     }
 
     List<ImportEntry> entries(String kind) {

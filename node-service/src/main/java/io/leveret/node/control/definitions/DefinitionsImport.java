@@ -70,11 +70,11 @@ public final class DefinitionsImport {
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
-        SettingsImportPlanner settings =
-                new SettingsImportPlanner(file, plan, new ImportNotes(nodes), new FeatureFlags(cluster));
+        ImportNotes notes = new ImportNotes(nodes, file.isFromRabbitMq4());
+        SettingsImportPlanner settings = new SettingsImportPlanner(file, plan, notes, new FeatureFlags(cluster));
         new AccessImportPlanner(file, plan, context.vhostInitializer(), context.randomness()).planAll(importer);
         settings.planBeforeQueues();
-        new TopologyImportPlanner(plan).planAll(file);
+        new TopologyImportPlanner(plan, notes).planAll(file);
         settings.planAfterQueues();
         ImportNotes.checkPolicyMatches(file.entries("policies"), plan.image());
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
@@ -91,14 +91,17 @@ public final class DefinitionsImport {
     }
 
     /**
-     * Describes how the policies or mirrors of queues will differ from the source cluster, and which policies cause the
-     * difference. The result is an identity map keyed by each object's JSON.
+     * Describes how objects will differ from the source cluster: in their policies, their mirrors, and settings that
+     * have no effect here. The result is an identity map keyed by each object's JSON.
      *
      * @param sourceQueues the source cluster's {@code /api/queues} response, or {@code MissingNode} if not queried
      */
-    public Map<JsonNode, String> policyDifferences(JsonNode sourceQueues) {
+    public Map<JsonNode, String> differences(JsonNode sourceQueues) {
         Map<JsonNode, String> differences = new IdentityHashMap<>();
         review.notes(sourceQueues).forEach((entry, note) -> differences.put(entry.json(), note));
+        file.entries()
+                .forEach(entry -> entry.differences()
+                        .forEach(note -> differences.merge(entry.json(), note, (first, next) -> first + "; " + next)));
         return differences;
     }
 

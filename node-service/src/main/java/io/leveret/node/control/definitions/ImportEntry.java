@@ -16,6 +16,7 @@ final class ImportEntry {
     private final JsonNode json;
     private final @Nullable VhostName targetVhost;
     private final List<String> notes = new ArrayList<>();
+    private final List<String> differences = new ArrayList<>();
     private String location;
     private Result result = Result.UNCHANGED;
 
@@ -104,6 +105,16 @@ final class ImportEntry {
 
     void addNote(String note) {
         notes.add(note);
+    }
+
+    /** Adds a note that the object behaves differently here, which {@code migrate check} also reports. */
+    void addDifference(String note) {
+        differences.add(note);
+        addNote(note);
+    }
+
+    List<String> differences() {
+        return List.copyOf(differences);
     }
 
     /** Records that the import had to alter the object. Does nothing if the object is up to date or left out. */

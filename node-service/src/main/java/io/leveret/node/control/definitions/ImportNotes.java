@@ -2,66 +2,93 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.vhost.DefinitionImportValidator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Adds warnings to the import report for objects that are valid but may not behave as expected. Deterministic. */
 final class ImportNotes {
-    private static final String NO_STREAMS = "Leveret does not support streams";
-    private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
-    private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
-
-    /** Policy keys that have no effect, with the reason. Queue arguments use the same names, prefixed with "x-". */
-    private static final Map<String, String> INEFFECTIVE_KEYS = Map.ofEntries(
-            Map.entry("ha-policy", MIRRORING_NEEDS_POLICY),
-            Map.entry("ha-policy-params", MIRRORING_NEEDS_POLICY),
-            Map.entry(PolicyKeys.QUEUE_VERSION, "Leveret has one storage format"),
-            Map.entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, MEMORY_MANAGED_BY_NODE),
-            Map.entry(PolicyKeys.MAX_IN_MEMORY_BYTES, MEMORY_MANAGED_BY_NODE),
-            Map.entry(PolicyKeys.TARGET_GROUP_SIZE, "x-quorum-initial-group-size sets the number of copies"),
-            Map.entry(PolicyKeys.MAX_AGE, NO_STREAMS),
-            Map.entry(PolicyKeys.INITIAL_CLUSTER_SIZE, NO_STREAMS),
-            Map.entry(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, NO_STREAMS),
-            Map.entry(PolicyKeys.STREAM_FILTER_SIZE_BYTES, NO_STREAMS));
-
     private static final Set<String> QUORUM_ONLY_ARGUMENTS = Set.of("x-delivery-limit", "x-quorum-initial-group-size");
+    private static final String PURPOSE_ARGUMENT = "x-internal-purpose";
+    private static final Set<String> EXCHANGE_ARGUMENTS = Set.of("x-delayed-type", PURPOSE_ARGUMENT);
 
     private final Set<String> nodes;
+    private final boolean isFromRabbitMq4;
+    private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /** @param nodes the names of the nodes of this cluster */
-    ImportNotes(Set<String> nodes) {
+    ImportNotes(Set<String> nodes, boolean isFromRabbitMq4) {
         this.nodes = nodes;
+        this.isFromRabbitMq4 = isFromRabbitMq4;
     }
 
-    static void checkQueueArguments(ImportEntry entry, QueueDefinition queue) {
+    /** @param image the definitions, including the policies of the file */
+    void checkQueue(ImportEntry entry, QueueDefinition queue, DefinitionsImage image) {
         for (String name : queue.arguments().keySet()) {
             if (QUORUM_ONLY_ARGUMENTS.contains(name)
                     && queue.type().inapplicableArguments().contains(name)) {
-                addNoEffectNote(entry, name, "this is not a quorum queue");
-            } else if (name.startsWith("x-")) {
-                addNoEffectNote(entry, name, INEFFECTIVE_KEYS.get(name.substring(2)));
+                entry.addDifference(IneffectiveSettings.warning(name, "this is not a quorum queue"));
+            } else {
+                checkArgument(
+                        entry,
+                        name,
+                        DefinitionImportValidator.isKnownQueueArgument(name) || name.equals(PURPOSE_ARGUMENT));
             }
+        }
+        if (isFromRabbitMq4 && queue.type().countsDeliveries() && !entry.isOmitted()) {
+            checkQuorumDefaults(entry, queue, matchers.forQueue(image, queue).definition());
+        }
+    }
+
+    /** Names what a quorum queue has by default in RabbitMQ 4, but not in 3.13 or here. */
+    private static void checkQuorumDefaults(ImportEntry entry, QueueDefinition queue, Map<String, Object> policy) {
+        if (PolicyPrecedence.value(PolicyKeys.DELIVERY_LIMIT, queue.arguments(), policy) == null) {
+            entry.addDifference("it loses RabbitMQ 4's default delivery limit. Add delivery-limit 20 to its policy");
+        }
+        entry.addDifference("it ignores message priorities, unlike in RabbitMQ 4."
+                + " For priorities, use a classic queue with x-max-priority");
+    }
+
+    static void checkExchange(ImportEntry entry, ExchangeDefinition exchange) {
+        exchange.arguments().keySet().forEach(name -> checkArgument(entry, name, EXCHANGE_ARGUMENTS.contains(name)));
+    }
+
+    /** Also names an unknown x-argument, because the source broker may have a plugin that obeys it. */
+    private static void checkArgument(ImportEntry entry, String name, boolean isKnown) {
+        Optional<String> warning = IneffectiveSettings.checkArgument(name);
+        if (warning.isPresent()) {
+            entry.addDifference(warning.get());
+        } else if (!isKnown && name.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)) {
+            entry.addDifference(IneffectiveSettings.warning(name, "Leveret does not know this argument"));
         }
     }
 
     void checkPolicyKeys(ImportEntry entry, PolicyDefinition policy) {
         if (policy.applyTo() == ApplyTo.STREAMS) {
-            addNoEffectNote(entry, "it", NO_STREAMS);
+            entry.addDifference(IneffectiveSettings.warning("it", IneffectiveSettings.NO_STREAMS));
             return;
         }
-        policy.definition().keySet().forEach(key -> addNoEffectNote(entry, key, INEFFECTIVE_KEYS.get(key)));
+        IneffectiveSettings.checkKeys(policy.definition().keySet()).forEach(entry::addDifference);
+        if (isFromRabbitMq4 && policy.applyTo().coversClassicQueues() && SourcePolicies.isForClassicSince4(policy)) {
+            entry.addDifference("it applies to classic queues in RabbitMQ 4, but not here, because of"
+                    + " queue-leader-locator. Use queue-master-locator for them");
+        }
         if (policy.definition().get(PolicyKeys.HA_PARAMS) instanceof List<?> namedNodes) {
             List<String> unknown = namedNodes.stream()
                     .map(String::valueOf)
@@ -70,12 +97,6 @@ final class ImportNotes {
             if (!unknown.isEmpty()) {
                 entry.addNote("ha-params names nodes that this cluster does not have: " + String.join(", ", unknown));
             }
-        }
-    }
-
-    private static void addNoEffectNote(ImportEntry entry, String subject, @Nullable String reason) {
-        if (reason != null) {
-            entry.addNote(subject + " has no effect, because " + reason);
         }
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
@@ -50,7 +51,7 @@ final class PolicyReview {
         Map<String, List<ImportEntry>> queues = byVhost(file.entries("queues"));
         Map<String, List<ImportEntry>> policies = byVhost(file.entries("policies"));
         Map<String, List<ImportEntry>> operatorPolicies = byVhost(file.entries("parameters").stream()
-                .filter(entry -> entry.optionalString("component").equals("operator_policy"))
+                .filter(entry -> entry.optionalString("component").equals(ParameterDefinition.OPERATOR_POLICY))
                 .toList());
         for (VhostName vhost : image.vhosts().keySet()) {
             List<ImportEntry> policyEntries = policies.getOrDefault(vhost.value(), List.of());
@@ -89,7 +90,7 @@ final class PolicyReview {
                     isOperator ? SettingsImportPlanner.asObject(entry.json().path("value")) : entry.json();
             policies.add(SourcePolicies.read(vhost, entry.optionalString(NAME), json));
         }
-        return new SourcePolicies(policies, file.isFromLeveret());
+        return new SourcePolicies(policies, file);
     }
 
     private static void addNote(Map<ImportEntry, String> notes, ImportEntry entry, @Nullable String note) {

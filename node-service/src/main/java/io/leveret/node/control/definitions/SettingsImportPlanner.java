@@ -1,5 +1,8 @@
 package io.leveret.node.control.definitions;
 
+import static io.leveret.model.definition.ParameterDefinition.OPERATOR_POLICY;
+import static io.leveret.model.definition.ParameterDefinition.VHOST_LIMITS;
+
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
@@ -11,8 +14,8 @@ import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.resource.broker.ParameterResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
+import io.leveret.node.control.resource.broker.RuntimeParameters;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +27,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Plans the changes that import the runtime parameters and policies of a definitions file. Not thread-safe. */
 final class SettingsImportPlanner {
-    private static final String VHOST_LIMITS = "vhost-limits";
     private static final String VALUE = "value";
     private static final String AUTHOR = "author";
     private static final String EXTERNAL_AUTHOR = "external_author";
@@ -47,9 +49,7 @@ final class SettingsImportPlanner {
         plan.planLastWins(file.entries("global_parameters"), this::planGlobalParameter);
         plan.planLastWins(parameters(false), this::planParameter);
         plan.planEach(file.entries("vhosts"), this::planVhostLimits);
-        plan.planLastWins(
-                file.entries("policies"),
-                entry -> plan.add(entry, new DefinitionChange.PutPolicy(readPolicy(entry, entry.json(), false))));
+        plan.planLastWins(file.entries("policies"), this::planPolicy);
     }
 
     /** Plans shovels. They are imported last, or they would declare missing queues with the wrong arguments. */
@@ -73,33 +73,53 @@ final class SettingsImportPlanner {
         }
     }
 
-    private PolicyDefinition readPolicy(ImportEntry entry, JsonNode json, boolean isOperator) {
+    private void planPolicy(ImportEntry entry) {
         PolicyDefinition policy =
-                PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), json, isOperator);
+                PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), entry.json(), false);
         notes.checkPolicyKeys(entry, policy);
-        return policy;
+        plan.add(entry, new DefinitionChange.PutPolicy(policy));
     }
 
     private void planParameter(ImportEntry entry) {
         VhostName vhost = plan.requireVhost(entry);
         String component = entry.requiredString("component");
-        JsonNode value = entry.json().path(VALUE);
-        if (component.equals("operator_policy")) {
-            plan.add(entry, new DefinitionChange.PutOperatorPolicy(readPolicy(entry, asObject(value), true)));
-        } else if (component.equals(VHOST_LIMITS)) {
-            vhostsWithLimits.add(vhost);
-            plan.add(entry, putParameter(vhost, component, entry.addressableName(), asObject(value)));
-        } else if (ParameterResource.COMPONENTS.contains(component)) {
-            String name = entry.addressableName();
-            Creator author = resolveAuthor(entry, plan.image().parameter(vhost, component, name));
-            plan.add(
-                    entry,
-                    new DefinitionChange.PutParameter(ParameterResource.parse(vhost, component, name, value, author)));
-            if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
-                entry.addNote("it has no permissions, because its author '" + author + "' is not a user here");
-            }
-        } else {
+        if (!RuntimeParameters.isAccepted(component)) {
             entry.skip("Leveret does not have the plugin for the component '" + component + "'");
+            return;
+        }
+        ParameterDefinition parameter = readParameter(entry, vhost, component);
+        if (ShovelReader.needsFeatureFlag(parameter)) {
+            requireFeature(Feature.LOCAL_SHOVELS, "a shovel with settings of RabbitMQ 4");
+        }
+        plan.add(entry, RuntimeParameters.putChange(parameter));
+        if (component.equals(OPERATOR_POLICY)) {
+            notes.checkPolicyKeys(entry, RuntimeParameters.asPolicy(parameter));
+        } else {
+            RuntimeParameters.warnings(parameter).forEach(entry::addDifference);
+        }
+        if (component.equals(VHOST_LIMITS)) {
+            vhostsWithLimits.add(vhost);
+        }
+        Creator author = parameter.creator();
+        if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
+            entry.addNote("it has no permissions, because its author '" + author + "' is not a user here");
+        }
+    }
+
+    private ParameterDefinition readParameter(ImportEntry entry, VhostName vhost, String component) {
+        String name = entry.addressableName();
+        JsonNode value = entry.json().path(VALUE);
+        if (component.equals(OPERATOR_POLICY) || component.equals(VHOST_LIMITS)) {
+            return RuntimeParameters.parse(vhost, component, name, asObject(value), null);
+        }
+        Creator author = resolveAuthor(entry, plan.image().parameter(vhost, component, name));
+        return RuntimeParameters.parse(vhost, component, name, value, author);
+    }
+
+    private void requireFeature(Feature feature, String subject) {
+        if (!flags.isEnabled(feature)) {
+            throw new IllegalArgumentException(
+                    subject + " needs the feature flag " + feature.flag() + ". Upgrade all nodes first");
         }
     }
 
@@ -118,10 +138,7 @@ final class SettingsImportPlanner {
     }
 
     private Creator externalAuthor(JsonNode author) {
-        if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
-            throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs the feature flag "
-                    + Feature.EXTERNAL_AUTHORS.flag() + ". Upgrade all nodes first");
-        }
+        requireFeature(Feature.EXTERNAL_AUTHORS, EXTERNAL_AUTHOR);
         if (!author.path("backend").isString() || !author.path("name").isString()) {
             throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs a name and a backend");
         }
@@ -139,7 +156,9 @@ final class SettingsImportPlanner {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
         if (!limits.isEmpty() && !vhostsWithLimits.contains(vhost)) {
-            plan.addUpdate(entry, putParameter(vhost, VHOST_LIMITS, "limits", limits));
+            plan.addUpdate(
+                    entry,
+                    RuntimeParameters.putChange(RuntimeParameters.parse(vhost, VHOST_LIMITS, "limits", limits, null)));
         }
     }
 
@@ -152,10 +171,6 @@ final class SettingsImportPlanner {
             planParameter(entry);
             ImportNotes.checkShovel(entry, plan.image());
         }
-    }
-
-    private static DefinitionChange putParameter(VhostName vhost, String component, String name, JsonNode value) {
-        return new DefinitionChange.PutParameter(ParameterResource.parse(vhost, component, name, value, null));
     }
 
     /** Converts [key, value] pairs, as some RabbitMQ versions export them, to an object. Returns other JSON as is. */

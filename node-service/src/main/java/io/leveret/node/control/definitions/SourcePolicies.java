@@ -50,11 +50,13 @@ final class SourcePolicies {
     private final Map<String, PolicyDefinition> byName = new HashMap<>();
     private final PolicyMatcher matcher;
     private final boolean isLeveret;
+    private final boolean isRabbitMq4;
 
     /** @param policies if several have the same name, the last one wins */
-    SourcePolicies(Collection<PolicyDefinition> policies, boolean isLeveret) {
+    SourcePolicies(Collection<PolicyDefinition> policies, DefinitionsFile file) {
         policies.forEach(policy -> byName.put(policy.name(), policy));
-        this.isLeveret = isLeveret;
+        this.isLeveret = file.isFromLeveret();
+        this.isRabbitMq4 = file.isFromRabbitMq4();
         // Strip the policy definitions, so that matching uses only the pattern, apply-to and priority.
         this.matcher = new PolicyMatcher(
                 byName.values().stream()
@@ -87,6 +89,17 @@ final class SourcePolicies {
                 .collect(Collectors.joining(", "));
     }
 
+    /** Returns whether RabbitMQ 4 applies the policy to classic queues, although 3.13 skips it. */
+    static boolean isForClassicSince4(PolicyDefinition policy) {
+        return unsupportedKeys(policy, QueueType.CLASSIC).equals(PolicyKeys.QUEUE_LEADER_LOCATOR);
+    }
+
+    private boolean isSupported(PolicyDefinition policy, QueueType type) {
+        return isLeveret
+                || unsupportedKeys(policy, type).isEmpty()
+                || (isRabbitMq4 && type == QueueType.CLASSIC && isForClassicSince4(policy));
+    }
+
     /** Returns the {@code apply-to} value that excludes the queue type for which RabbitMQ skips the policy. */
     static String narrowerApplyTo(PolicyDefinition policy, QueueType type) {
         boolean isClassic = type == QueueType.CLASSIC;
@@ -108,8 +121,7 @@ final class SourcePolicies {
     List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()
                 .map(policy -> Objects.requireNonNull(byName.get(policy.name())))
-                .filter(policy ->
-                        isLeveret || unsupportedKeys(policy, queue.type()).isEmpty())
+                .filter(policy -> isSupported(policy, queue.type()))
                 .toList();
         List<PolicyDefinition> tied = matching.stream()
                 .takeWhile(policy -> policy.priority() == matching.get(0).priority())

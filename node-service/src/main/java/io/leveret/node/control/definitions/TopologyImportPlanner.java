@@ -24,9 +24,11 @@ import tools.jackson.databind.JsonNode;
 final class TopologyImportPlanner {
 
     private final ImportPlan plan;
+    private final ImportNotes notes;
 
-    TopologyImportPlanner(ImportPlan plan) {
+    TopologyImportPlanner(ImportPlan plan, ImportNotes notes) {
         this.plan = plan;
+        this.notes = notes;
     }
 
     void planAll(DefinitionsFile file) {
@@ -55,7 +57,7 @@ final class TopologyImportPlanner {
             entry.markChanged(
                     "a quorum queue is a mirrored queue here: it needs no policy, and confirms need most of its copies");
         }
-        ImportNotes.checkQueueArguments(entry, queue);
+        notes.checkQueue(entry, queue, plan.image());
     }
 
     /** Parses a queue. Its type comes from x-queue-type, else the {@code type} field, else the vhost's default. */
@@ -64,7 +66,7 @@ final class TopologyImportPlanner {
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
         boolean isAutoDelete = QueueResource.flag(entry.json(), "auto_delete");
         Map<String, Object> arguments = new LinkedHashMap<>(entry.arguments());
-        arguments.remove(QueueType.ARGUMENT, "undefined");
+        arguments.remove(QueueType.ARGUMENT, QueueType.UNDEFINED);
         String type = entry.optionalString("type");
         String defaultType = plan.image().vhostSettings(name.vhost()).defaultQueueType();
         if (QueueType.QUORUM.hasKeyword(type) || QueueType.STREAM.hasKeyword(type)) {
@@ -102,6 +104,7 @@ final class TopologyImportPlanner {
             plan.addUpdate(entry, new DefinitionChange.DeclareQueue(DelayQueue.of(exchange), null));
         }
         declare(entry, new DefinitionChange.DeclareExchange(exchange), exists);
+        ImportNotes.checkExchange(entry, exchange);
     }
 
     /** Plans a declaration, or skips it if it conflicts with an existing object: replacing one could lose messages. */

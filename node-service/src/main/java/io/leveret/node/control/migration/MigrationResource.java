@@ -17,6 +17,7 @@ import io.leveret.node.bridge.migration.MigrationReview;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Migration;
@@ -82,8 +83,8 @@ public final class MigrationResource {
     /** Data read from the source cluster. With only a definitions file, queues and listeners are MissingNodes. */
     private record SourceSnapshot(
             JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> loginFindings) {
-        static SourceSnapshot ofFile(JsonNode file) {
-            return new SourceSnapshot(file, MissingNode.getInstance(), MissingNode.getInstance(), List.of());
+        static SourceSnapshot ofFile(JsonNode file, List<MigrationFinding> loginFindings) {
+            return new SourceSnapshot(file, MissingNode.getInstance(), MissingNode.getInstance(), loginFindings);
         }
     }
 
@@ -93,17 +94,23 @@ public final class MigrationResource {
                 definitions,
                 api.get("/api/queues"),
                 api.get("/api/overview").path("listeners"),
-                ExternalUserCheck.findings(
+                loginFindings(
                         definitions,
                         api.get("/api/connections?columns=user"),
-                        api.get("/api/nodes?columns=enabled_plugins"),
-                        resources.context().authenticator().chain()));
+                        api.get("/api/nodes?columns=enabled_plugins")));
+    }
+
+    private List<MigrationFinding> loginFindings(JsonNode definitions, JsonNode connections, JsonNode nodes) {
+        Authenticator authenticator = resources.context().authenticator();
+        return ExternalUserCheck.findings(
+                definitions, connections, nodes, authenticator.chain(), authenticator.expiryGrace());
     }
 
     private HandlerResponse check(ControlRequest request) {
         JsonNode file = request.json().path("definitions");
         if (file.isObject()) {
-            return HandlerResponse.ok(report(SourceSnapshot.ofFile(file), image(), Map.of(), null));
+            List<MigrationFinding> logins = loginFindings(file, MissingNode.getInstance(), MissingNode.getInstance());
+            return HandlerResponse.ok(report(SourceSnapshot.ofFile(file, logins), image(), Map.of(), null));
         }
         try {
             return HandlerResponse.ok(
@@ -135,7 +142,7 @@ public final class MigrationResource {
                         snapshot.definitions,
                         snapshot.queues,
                         (kind, object) -> allErrors.get(object),
-                        plan.policyDifferences(snapshot.queues)::get,
+                        plan.differences(snapshot.queues)::get,
                         name -> image.user(new UserName(name)) != null)
                 .findings(snapshot.listeners));
         return new MigrationReport(
@@ -355,8 +362,9 @@ public final class MigrationResource {
                 Map.of(PARAMETERS, migration.isReverse() ? List.of() : deferredParameters(migration, view)));
         Map<JsonNode, String> errors = plan(file).apply(request.author()).omissionReasons();
         resources.submit(new DefinitionChange.SetMigration(null));
-        List<MigrationFinding> findings = new ArrayList<>(
-                report(SourceSnapshot.ofFile(file), image(), errors, null).findings());
+        List<MigrationFinding> findings =
+                new ArrayList<>(report(SourceSnapshot.ofFile(file, List.of()), image(), errors, null)
+                        .findings());
         view.faults()
                 .forEach(error -> findings.add(
                         new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, error)));

@@ -3,6 +3,7 @@ package io.leveret.node.bridge.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.auth.ChainLink;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,11 +16,16 @@ class ExternalUserCheckTest {
     }
 
     private static List<String> review(String... chain) {
+        return review(Duration.ofSeconds(30), chain);
+    }
+
+    private static List<String> review(Duration expiryGrace, String... chain) {
         return ExternalUserCheck.findings(
                         json("{'users':[{'name':'shop'}]}"),
                         json("[{'user':'shop'},{'user':'ann'},{'user':'none'},{'user':'ann'},{}]"),
                         json("[{'name':'a'},{'enabled_plugins':['rabbitmq_shovel','rabbitmq_auth_backend_ldap']}]"),
-                        Stream.of(chain).map(ChainLink::parse).toList())
+                        Stream.of(chain).map(ChainLink::parse).toList(),
+                        expiryGrace)
                 .stream()
                 .map(each -> each.kind() + " " + each.name() + ": " + each.result() + ", " + each.note())
                 .toList();
@@ -44,5 +50,13 @@ class ExternalUserCheckTest {
                 .asString()
                 .startsWith("users ann: different")
                 .endsWith("'leveretctl explain_login' that ldap accepts it here");
+    }
+
+    @Test
+    void closingAConnectionWithAnExpiredTokenIsReportedUnlessItIsTurnedOff() {
+        assertThat(review("ldap", "oauth2").get(0))
+                .startsWith("plugins rabbitmq_auth_backend_oauth2: different")
+                .contains("after 30 s", "LEVERET_AUTH_EXPIRY_GRACE_SECONDS=never");
+        assertThat(review((Duration) null, "ldap", "oauth2")).noneMatch(line -> line.startsWith("plugins"));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.view.MigrationFinding;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,7 +22,8 @@ class MigrationReviewTest {
                         json(definitions),
                         json(queues),
                         (kind, object) -> object.toString().matches(".*(x-unknown|stream).*") ? "unknown type" : null,
-                        object -> object.path("name").asString("").equals("plain") ? "it loses its mirrors" : null,
+                        object -> Map.of("plain", "it loses its mirrors", "size", "no effect")
+                                .get(object.path("name").asString("")),
                         "guest"::equals)
                 .findings(json(listeners)).stream()
                         .map(MigrationReviewTest::shown)
@@ -46,7 +48,7 @@ class MigrationReviewTest {
                 .containsExactly(
                         "policies ha: same",
                         "policies limit: same",
-                        "policies size: different, applies to quorum queues only, where target-group-size has no effect here",
+                        "policies size: different, no effect",
                         "queues plain: different, it loses its mirrors; has mirrors there that are not synchronised. Synchronise it before its node"
                                 + " rabbit@a stops",
                         "queues quorum: same",

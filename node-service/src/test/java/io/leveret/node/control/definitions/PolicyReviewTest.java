@@ -92,7 +92,7 @@ class PolicyReviewTest {
     private static Collection<String> observed(String file, String queues) {
         JsonNode json = JSON.readTree(file.replace('\'', '"'));
         return DefinitionsImport.plan(node.context(), DefinitionsFile.of(json), null)
-                .policyDifferences(JSON.readTree(queues.replace('\'', '"')))
+                .differences(JSON.readTree(queues.replace('\'', '"')))
                 .values();
     }
 

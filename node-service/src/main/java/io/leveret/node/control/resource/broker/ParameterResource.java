@@ -2,37 +2,35 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
-import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.ParameterView;
-import io.leveret.node.bridge.federation.UpstreamReader;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.bridge.ShovelList;
 import io.leveret.node.control.resource.bridge.StandbyResource;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Routes for vhost parameters, global parameters and the cluster name. */
 public final class ParameterResource {
-    public static final Set<String> COMPONENTS =
-            Set.of(ShovelReader.COMPONENT, UpstreamReader.UPSTREAM, UpstreamReader.SET, "vhost-limits");
+    private static final Logger LOG = LoggerFactory.getLogger(ParameterResource.class);
     private static final String DEFAULT_NAME = "leveret";
 
     private final ResourceContext resources;
@@ -68,7 +66,7 @@ public final class ParameterResource {
 
     static List<ParameterView> list(DefinitionsImage image, Predicate<ParameterDefinition> filter) {
         return image.vhosts().keySet().stream()
-                .flatMap(vhost -> image.parameters(vhost).stream())
+                .flatMap(vhost -> RuntimeParameters.list(image, vhost))
                 .filter(filter)
                 .map(parameter -> new ParameterView(
                         parameter.value(), parameter.vhost().value(), parameter.component(), parameter.name(), null))
@@ -120,13 +118,17 @@ public final class ParameterResource {
         }
         refuseIfStatic(vhost, request.pathParam("component"), request.pathParam("name"));
         ParameterDefinition validated =
-                parse(vhost, request.pathParam("component"), request.pathParam("name"), value, null);
+                RuntimeParameters.parse(vhost, request.pathParam("component"), request.pathParam("name"), value, null);
         ParameterDefinition requested =
                 validated.by(resources.creator(request, user -> ParameterGrant.scopes(validated, user)));
-        return resources.submitAndRespond(
-                request,
-                new DefinitionChange.PutParameter(
-                        permissions(request).authorizeUpdate(requested, findExisting(request))));
+        ParameterDefinition authorized = permissions(request).authorizeUpdate(requested, findExisting(request));
+        if (ShovelReader.needsFeatureFlag(authorized)) {
+            resources.requireFeature(Feature.LOCAL_SHOVELS);
+        }
+        HandlerResponse response = resources.submitAndRespond(request, RuntimeParameters.putChange(authorized));
+        RuntimeParameters.warnings(authorized)
+                .forEach(warning -> LOG.warn("parameter '{}' in vhost '{}': {}", authorized.name(), vhost, warning));
+        return response;
     }
 
     private ParameterPermissions permissions(ControlRequest request) {
@@ -134,7 +136,8 @@ public final class ParameterResource {
     }
 
     private @Nullable ParameterDefinition findExisting(ControlRequest request) {
-        return image().parameter(request.vhost(), request.pathParam("component"), request.pathParam("name"));
+        return RuntimeParameters.find(
+                image(), request.vhost(), request.pathParam("component"), request.pathParam("name"));
     }
 
     /** Rejects changes to a static shovel, unless an import has created a dynamic shovel of the same name. */
@@ -142,29 +145,6 @@ public final class ParameterResource {
         if (component.equals(ShovelReader.COMPONENT) && image().parameter(vhost, component, name) == null) {
             shovels.refuseIfStatic(vhost, name);
         }
-    }
-
-    /** Validates a runtime parameter and returns its definition. {@code creator} is null if it is set from the CLI. */
-    public static ParameterDefinition parse(
-            VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
-        if (!COMPONENTS.contains(component)) {
-            throw ControlApiException.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
-        }
-        ShortString.checked("parameter name", name);
-        Object parsedValue = Json.toValue(value);
-        if (parsedValue == null) {
-            throw ControlApiException.badRequest("Validation failed\n\nthe value must not be null\n");
-        }
-        ParameterDefinition definition = new ParameterDefinition(vhost, component, name, parsedValue, creator);
-        List<String> errors = switch (component) {
-            case ShovelReader.COMPONENT -> ShovelReader.validate(definition);
-            case UpstreamReader.UPSTREAM, UpstreamReader.SET -> UpstreamReader.validate(definition);
-            default -> Limits.validate(name, parsedValue);
-        };
-        if (!errors.isEmpty()) {
-            throw ControlApiException.badRequest("Validation failed\n\n" + String.join("\n", errors) + "\n");
-        }
-        return definition;
     }
 
     private HandlerResponse delete(ControlRequest request) {
@@ -175,15 +155,18 @@ public final class ParameterResource {
             new StandbyResource(resources).promote(request);
             return HandlerResponse.noContent();
         }
+        if (request.pathParam("component").equals(RuntimeParameters.POLICY)) {
+            throw ControlApiException.badRequest("policies may not be cleared using this method");
+        }
         ParameterDefinition current = findExisting(request);
-        if (current == null && !COMPONENTS.contains(request.pathParam("component"))) {
+        if (current == null && !RuntimeParameters.isAccepted(request.pathParam("component"))) {
             throw ControlApiException.notFound();
         }
         permissions(request).checkChange(current);
         refuseIfStatic(request.vhost(), request.pathParam("component"), request.pathParam("name"));
         return resources.submitAndRespond(
                 request,
-                new DefinitionChange.DeleteParameter(
+                RuntimeParameters.deleteChange(
                         request.vhost(), request.pathParam("component"), request.pathParam("name")));
     }
 

@@ -4,6 +4,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
@@ -25,10 +26,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Routes that list and change policies and operator policies, report their usage, and preview changes. */
 public final class PolicyResource {
+    private static final Logger LOG = LoggerFactory.getLogger(PolicyResource.class);
+
     private final ResourceContext resources;
 
     public PolicyResource(ResourceContext resources) {
@@ -107,7 +112,10 @@ public final class PolicyResource {
             throw ControlApiException.vhostNotFound();
         }
         PolicyDefinition policy = parse(vhost, request.pathParam("policy"), request.json(), isOperator);
-        return resources.submitAndRespond(request, putChange(policy, isOperator));
+        HandlerResponse response = resources.submitAndRespond(request, putChange(policy, isOperator));
+        IneffectiveSettings.checkKeys(policy.definition().keySet())
+                .forEach(warning -> LOG.warn("policy '{}' in vhost '{}': {}", policy.name(), vhost, warning));
+        return response;
     }
 
     private static DefinitionChange putChange(PolicyDefinition policy, boolean isOperator) {

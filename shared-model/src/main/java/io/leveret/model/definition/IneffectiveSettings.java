@@ -1,0 +1,84 @@
+package io.leveret.model.definition;
+
+import static java.util.Map.entry;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The policy keys, arguments and runtime parameters that another broker obeys, and that Leveret stores without effect.
+ * Imports, {@code migrate check}, the log and the CLI take their warnings from here. Deterministic.
+ */
+public final class IneffectiveSettings {
+    /** The reason why stream settings have no effect. */
+    public static final String NO_STREAMS = "Leveret does not support streams";
+
+    private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
+    private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
+    private static final String NO_DELAYED_RETRY = "a requeued message is delivered again immediately";
+    private static final String NO_DEDUPLICATION = "Leveret does not deduplicate messages";
+    private static final String NO_INTERNAL_SHOVELS = "Leveret does not protect shovels from deletion";
+
+    /** The reasons by policy key or shovel key. An argument has the same name, prefixed with "x-". */
+    private static final Map<String, String> KEYS = Map.ofEntries(
+            entry("ha-policy", MIRRORING_NEEDS_POLICY),
+            entry("ha-policy-params", MIRRORING_NEEDS_POLICY),
+            entry(PolicyKeys.QUEUE_VERSION, "Leveret has one storage format"),
+            entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, MEMORY_MANAGED_BY_NODE),
+            entry(PolicyKeys.MAX_IN_MEMORY_BYTES, MEMORY_MANAGED_BY_NODE),
+            entry(PolicyKeys.TARGET_GROUP_SIZE, "x-quorum-initial-group-size sets the number of copies"),
+            entry(PolicyKeys.MAX_AGE, NO_STREAMS),
+            entry(PolicyKeys.INITIAL_CLUSTER_SIZE, NO_STREAMS),
+            entry(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, NO_STREAMS),
+            entry(PolicyKeys.STREAM_FILTER_SIZE_BYTES, NO_STREAMS),
+            entry(PolicyKeys.DELAYED_RETRY_TYPE, NO_DELAYED_RETRY),
+            entry(PolicyKeys.DELAYED_RETRY_MIN, NO_DELAYED_RETRY),
+            entry(PolicyKeys.DELAYED_RETRY_MAX, NO_DELAYED_RETRY),
+            entry(PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT, "a consumer's messages are requeued when its node is down"),
+            entry("message-deduplication", NO_DEDUPLICATION),
+            entry("deduplication-header", NO_DEDUPLICATION),
+            entry("cache-size", NO_DEDUPLICATION),
+            entry("cache-ttl", NO_DEDUPLICATION),
+            entry("cache-persistence", NO_DEDUPLICATION),
+            entry("internal", NO_INTERNAL_SHOVELS),
+            entry("internal_owner", NO_INTERNAL_SHOVELS));
+
+    /** The components in which RabbitMQ keeps its own state. */
+    private static final List<String> COMPONENTS =
+            List.of("exchange-delete-in-progress", "imported_definition_hash_value");
+
+    private IneffectiveSettings() {}
+
+    /** Returns a warning for each of these policy keys or shovel keys that has no effect. */
+    public static List<String> checkKeys(Collection<?> keys) {
+        return keys.stream()
+                .map(String::valueOf)
+                .flatMap(key -> check(key, key).stream())
+                .toList();
+    }
+
+    /** Returns a warning if this argument of a queue or exchange is known to have no effect. */
+    public static Optional<String> checkArgument(String name) {
+        return name.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)
+                ? check(name, name.substring(PolicyPrecedence.ARGUMENT_PREFIX.length()))
+                : Optional.empty();
+    }
+
+    /** Returns a warning if the runtime parameters of this component have no effect. */
+    public static Optional<String> checkComponent(String component) {
+        return COMPONENTS.contains(component)
+                ? Optional.of(warning(component, "only RabbitMQ keeps its state in this component"))
+                : Optional.empty();
+    }
+
+    private static Optional<String> check(String subject, String key) {
+        return Optional.ofNullable(KEYS.get(key)).map(reason -> warning(subject, reason));
+    }
+
+    /** Formats the warning for a setting that has no effect. */
+    public static String warning(String subject, String reason) {
+        return subject + " has no effect, because " + reason;
+    }
+}
