@@ -26,8 +26,8 @@ import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.resource.broker.ParameterResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
+import io.leveret.node.control.resource.broker.RuntimeParameters;
 import io.leveret.node.control.resource.broker.VhostResource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Exports a definitions file. Omits exclusive and internal queues, and each vhost's default objects. */
 public final class DefinitionsExport {
-    private static final String OPERATOR_POLICY = "operator_policy";
-
     private DefinitionsExport() {}
 
     /** Serialises all definitions in the format that import_definitions reads. */
@@ -88,23 +86,10 @@ public final class DefinitionsExport {
     }
 
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
-        List<ParameterView> list = new ArrayList<>();
-        for (VhostName vhost : vhosts) {
-            image.parameters(vhost).forEach(parameter -> list.add(export(parameter)));
-            image.operatorPolicies(vhost)
-                    .values()
-                    .forEach(policy -> list.add(new ParameterView(
-                            Map.of(
-                                    "pattern", policy.pattern(),
-                                    "definition", policy.definition(),
-                                    "priority", policy.priority(),
-                                    "apply-to", policy.applyTo().word()),
-                            vhost.value(),
-                            OPERATOR_POLICY,
-                            policy.name(),
-                            null)));
-        }
-        return list;
+        return vhosts.stream()
+                .flatMap(vhost -> RuntimeParameters.list(image, vhost))
+                .map(DefinitionsExport::export)
+                .toList();
     }
 
     private static ExportedVhost export(VhostDefinition vhost, VhostSettings settings) {
