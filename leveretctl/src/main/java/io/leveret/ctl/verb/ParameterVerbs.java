@@ -10,6 +10,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.IneffectiveSettings;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -59,6 +60,7 @@ final class ParameterVerbs {
                         PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)),
                         valueBody(call.arg(2)))
                 .bodyOrThrow(CtlException.noVhost(call.vhost()));
+        IneffectiveSettings.checkComponent(call.arg(0)).ifPresent(call::warn);
     }
 
     private static void clear(Invocation call) {

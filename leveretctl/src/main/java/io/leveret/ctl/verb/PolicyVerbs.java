@@ -11,6 +11,7 @@ import io.leveret.ctl.command.QuoteHint;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
@@ -111,6 +112,7 @@ final class PolicyVerbs {
             throw CtlException.noVhost(call.vhost());
         }
         printResult(call, response, preview);
+        IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 

@@ -37,6 +37,16 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void aKeyOrComponentWithoutEffectIsNamed() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("PUT /parameters/exchange-delete-in-progress/%2F/x", "201");
+        Run policy = run("set_policy", "p", ".*", "{\"delayed-retry-min\":5}");
+        Run parameter = run("set_parameter", "exchange-delete-in-progress", "x", "true");
+        assertThat(policy.err()).startsWith("Warning: delayed-retry-min has no effect");
+        assertThat(parameter.err()).startsWith("Warning: exchange-delete-in-progress has no effect");
+    }
+
+    @Test
     void aNodeThatDoesNotExistIsNamed() {
         answers.put("PUT /policies/%2F/p", "201");
         answers.put("GET /nodes", "200 [{\"name\":\"a@h\"}]");
