@@ -101,6 +101,15 @@ class SettingsFileTest {
     }
 
     @Test
+    void noShellHasTheFileInItsArguments() throws Exception {
+        Path arguments = directory.resolve("arguments");
+        String text = "LEVERET_SECRET=clover\ncat /proc/$$/cmdline >>'" + arguments + "'\n";
+
+        assertThat(readBoth(text.getBytes(UTF_8))).containsOnly(new Result(0, "clover\n"));
+        assertThat(Files.readString(arguments)).contains("settings_names").doesNotContain("clover");
+    }
+
+    @Test
     void theEnvironmentWinsExceptInThePackages() throws Exception {
         env.put("LEVERET_SECRET", "outer");
 
