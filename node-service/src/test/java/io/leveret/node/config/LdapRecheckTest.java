@@ -25,6 +25,7 @@ import io.leveret.node.broker.auth.LoginResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The access checks of a user whose account changes after the login. */
@@ -234,10 +236,80 @@ class LdapRecheckTest {
     void activeDirectorySaysWhetherTheAccountIsDisabledOrExpired(String code) throws Exception {
         open("{other_bind, as_user}");
         Authorizer ann = logIn("ann", "ann-secret");
+        refuseBinds(code);
+
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(List.of("533", "701").contains(code) ? DENIED : ALLOWED);
+    }
+
+    private void refuseBinds(String code) {
         bindError = new LDAPException(
                 ResultCode.INVALID_CREDENTIALS,
                 "80090308: LdapErr: DSID-0C09044E, comment: AcceptSecurityContext error, data " + code + ", v2580");
+    }
 
-        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(List.of("533", "701").contains(code) ? DENIED : ALLOWED);
+    private void setAttribute(String name, String value) throws LDAPException {
+        directory.modify(ANN, new Modification(ModificationType.REPLACE, name, value));
+    }
+
+    /** The clock starts at 2020-01-01, and the two dates are one and three minutes later. */
+    @ParameterizedTest
+    @CsvSource({
+        "52e, userAccountControl, 514, 512",
+        "775, userAccountControl, 66050, 66048",
+        "52e, accountExpires, 132223104600000000, 0",
+        "52e, accountExpires, 132223104600000000, 9223372036854775807",
+        "775, accountExpires, 132223104600000000, 132223105800000000"
+    })
+    void theEntryShowsAnAccountThatIsDisabledAfterARefusedBind(
+            String code, String attribute, String disabled, String enabled) throws Exception {
+        now.set(Instant.parse("2020-01-01T00:00:00Z").toEpochMilli());
+        open("{other_bind, as_user}");
+        Authorizer ann = logIn("ann", "ann-secret");
+        refuseBinds(code);
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(ALLOWED);
+
+        setAttribute(attribute, disabled);
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(DENIED);
+        assertThat(ann.refusalHint(CHECK)).contains("disabled or has expired");
+
+        setAttribute(attribute, enabled);
+        assertThat(check(ann, true).join()).isEqualTo(ALLOWED);
+        assertThat(passwords).hasSize(1);
+    }
+
+    @Test
+    void aLoginByCertificateNeedsNoEnabledAccount() throws Exception {
+        setAttribute("userAccountControl", "514");
+        open("{other_bind, " + SERVICE + "}");
+
+        assertThat(recheckAfterMinutes(4, logIn("ann", null))).isEqualTo(ALLOWED);
+    }
+
+    @Test
+    void anAccountThatIsEnabledAgainWorksWithinAMinute() throws Exception {
+        open("{other_bind, as_user}");
+        Authorizer ann = logIn("ann", "ann-secret");
+        refuseBinds("533");
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(DENIED);
+        assertThat(check(ann, true).join()).isEqualTo(DENIED);
+        assertThat(passwords).hasSize(1);
+
+        bindError = null;
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(ALLOWED);
+        assertThat(ann.refusalHint(CHECK)).isNull();
+    }
+
+    @Test
+    void aNewPasswordForADisabledAccountGrantsNothingAndEndsTheRetries() throws Exception {
+        open("{other_bind, as_user}");
+        Authorizer ann = logIn("ann", "ann-secret");
+        refuseBinds("533");
+        assertThat(recheckAfterMinutes(1, ann)).isEqualTo(DENIED);
+
+        refuseBinds("52e");
+        for (int minute = 0; minute < 3; minute++) {
+            assertThat(recheckAfterMinutes(1, ann)).isEqualTo(DENIED);
+        }
+        assertThat(passwords).hasSize(2);
     }
 }

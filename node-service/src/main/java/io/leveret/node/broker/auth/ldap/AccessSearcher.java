@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the access queries of users who are logged in, and distinguishes a changed password from a deleted user. A bind
- * fails alike for both, but a connection that was bound earlier can still search. Thread-safe. Tracks at most
- * {@link #MAX_USERS} users.
+ * Runs the access queries of users who are logged in, and distinguishes a changed password from a deleted or disabled
+ * user. A bind may fail alike for all, but a connection that was bound earlier can still search. Thread-safe. Tracks at
+ * most {@link #MAX_USERS} users.
  */
 final class AccessSearcher {
     private static final int MAX_USERS = 20_000;
@@ -31,8 +31,16 @@ final class AccessSearcher {
         /** An entry may also be hidden, or never have existed, so only one that has been seen counts as deleted. */
         private volatile boolean wasSeen;
 
-        private volatile boolean isDeleted;
+        /** A login by certificate needs no enabled account, so only one that has been enabled counts as disabled. */
+        private volatile boolean wasEnabled;
+
+        private volatile EntryState state = EntryState.UNKNOWN;
         private volatile @Nullable Long readAtMillis;
+
+        boolean isRevoked() {
+            EntryState current = state;
+            return (current == EntryState.MISSING && wasSeen) || (current == EntryState.DISABLED && wasEnabled);
+        }
     }
 
     AccessSearcher(ServerPool servers, LongSupplier currentTimeMillis) {
@@ -45,6 +53,7 @@ final class AccessSearcher {
     void onLogin(String dn, Identity identity) {
         if (identity.isUser()) {
             binder.onAccepted(new Identity(dn, identity.password(), null));
+            entries.computeIfAbsent(dn, key -> new UserEntry()).wasEnabled = true;
         } else {
             entries.remove(dn);
         }
@@ -56,7 +65,7 @@ final class AccessSearcher {
         UserEntry entry = entries.computeIfAbsent(dn, key -> new UserEntry());
         // Groups often keep listing a deleted member.
         LdapOperation<AccessResult> operation =
-                connection -> AccessResult.of(query.test(connection) && !checkDeleted(dn, entry, connection));
+                connection -> AccessResult.of(query.test(connection) && !checkRevoked(dn, entry, connection));
         return servers.submit(request -> {
             AccessResult result = run(request, identity, entry, operation, notes);
             // The refusal may have been temporary, as in a lockout. Try again before the client is refused.
@@ -85,28 +94,33 @@ final class AccessSearcher {
         }
     }
 
-    private boolean checkDeleted(String dn, UserEntry entry, Connection connection) {
+    private boolean checkRevoked(String dn, UserEntry entry, Connection connection) {
         long now = clock.getAsLong();
         Long readAtMillis = entry.readAtMillis;
-        if (readAtMillis == null || entry.isDeleted || Math.abs(now - readAtMillis) >= ENTRY_TTL_MILLIS) {
-            Outcome exists = connection.checkExists(dn);
-            if (exists == Outcome.YES) {
+        if (readAtMillis == null || entry.isRevoked() || Math.abs(now - readAtMillis) >= ENTRY_TTL_MILLIS) {
+            EntryState state = connection.readEntryState(dn, now);
+            if (state == EntryState.ENABLED) {
+                entry.wasEnabled = true;
+            }
+            if (state == EntryState.ENABLED || state == EntryState.DISABLED) {
                 entry.wasSeen = true;
             }
-            if (exists != Outcome.UNKNOWN) {
-                entry.isDeleted = exists == Outcome.NO && entry.wasSeen;
+            if (state != EntryState.UNKNOWN) {
+                entry.state = state;
             }
             entry.readAtMillis = now;
         }
-        return entry.isDeleted;
+        return entry.isRevoked();
     }
 
     /** Returns what has happened to the user's account since the login, or null if nothing is known. */
     @Nullable
     String describeAccountChange(String dn, Identity identity) {
         UserEntry entry = entries.get(dn);
-        if (entry != null && entry.isDeleted) {
-            return "the user's entry is no longer in the directory";
+        if (entry != null && entry.isRevoked()) {
+            return entry.state == EntryState.MISSING
+                    ? "the user's entry is no longer in the directory"
+                    : "the user's account is disabled or has expired";
         }
         return identity.isUser() && binder.isRefused(identity)
                 ? "the directory no longer accepts the password of this login. Log in again"

@@ -21,6 +21,9 @@ final class Binder {
     private static final Logger LOG = LoggerFactory.getLogger(Binder.class);
     private static final Duration SERVICE_BACKOFF = Duration.ofMinutes(1);
     private static final Duration USER_BACKOFF = Duration.ofMinutes(10);
+    /** A bind to a disabled account does not count towards a lockout, so it may be repeated sooner. */
+    private static final Duration REVOKED_BACKOFF = Duration.ofMinutes(1);
+
     private static final int MAX_REFUSALS = 20_000;
 
     private final LongSupplier clock;
@@ -29,7 +32,8 @@ final class Binder {
     /** Binds in progress, keyed by host, name and password. */
     private final Map<List<String>, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
-    private record Refusal(String reason, long atMillis) {}
+    /** @param isRetried whether the refusal ends after {@link #REVOKED_BACKOFF} */
+    private record Refusal(RejectedException cause, long atMillis, boolean isRetried) {}
 
     Binder(LongSupplier currentTimeMillis) {
         this.clock = currentTimeMillis;
@@ -41,10 +45,14 @@ final class Binder {
      */
     void checkBackoff(Identity account) throws RejectedException {
         Refusal refusal = refusals.get(key(account));
-        if (refusal != null && account.isUser()) {
-            throw new RejectedException(refusal.reason());
-        } else if (refusal != null && !isOlderThan(refusal, SERVICE_BACKOFF)) {
-            throw new BackendUnavailableException(AuthBackend.LDAP, refusal.reason());
+        if (refusal == null || (refusal.isRetried() && isOlderThan(refusal, REVOKED_BACKOFF))) {
+            return;
+        }
+        if (account.isUser()) {
+            throw refusal.cause();
+        } else if (!isOlderThan(refusal, SERVICE_BACKOFF)) {
+            throw new BackendUnavailableException(
+                    AuthBackend.LDAP, refusal.cause().reason());
         }
     }
 
@@ -58,7 +66,7 @@ final class Binder {
         return refusal != null && isOlderThan(refusal, USER_BACKOFF) && refusals.remove(key(user), refusal);
     }
 
-    /** Called when a login has shown that the password is valid. */
+    /** Called when a bind has shown that the password is valid. */
     void onAccepted(Identity user) {
         refusals.remove(key(user));
     }
@@ -87,13 +95,19 @@ final class Binder {
     private void bindUser(Connection connection, Identity user) throws RejectedException {
         try {
             connection.bind(user);
+            onAccepted(user);
         } catch (RejectedException e) {
-            refusals.put(key(user), new Refusal(e.reason(), clock.getAsLong()));
-            LOG.warn(
-                    "LDAP no longer accepts the password of a user who is logged in: {}. Open connections may keep"
-                            + " their permissions, so close them if the account has been revoked",
-                    e.reason().replaceAll("\\p{Cntrl}", " "));
-            throw e;
+            Refusal previous = refusals.get(key(user));
+            if (previous == null) {
+                LOG.warn(
+                        "LDAP no longer accepts the password of a user who is logged in: {}. Open connections may keep"
+                                + " their permissions, so close them if the account has been revoked",
+                        e.reason().replaceAll("\\p{Cntrl}", " "));
+            }
+            // A wrong password does not show that a revoked account is enabled again.
+            RejectedException cause = previous != null && previous.cause().isAccountRevoked() ? previous.cause() : e;
+            refusals.put(key(user), new Refusal(cause, clock.getAsLong(), e.isAccountRevoked()));
+            throw cause;
         }
     }
 
@@ -105,11 +119,9 @@ final class Binder {
             if (!e.isInvalidCredentials()) {
                 throw new ServerFailedException(reason, false);
             }
-            Refusal refusal = new Refusal(
-                    host + ": " + reason + ". It is tried again after " + SERVICE_BACKOFF.toSeconds() + " s",
-                    clock.getAsLong());
-            refusals.put(key(account), refusal);
-            throw new BackendUnavailableException(AuthBackend.LDAP, refusal.reason());
+            String message = host + ": " + reason + ". It is tried again after " + SERVICE_BACKOFF.toSeconds() + " s";
+            refusals.put(key(account), new Refusal(new RejectedException(message), clock.getAsLong(), false));
+            throw new BackendUnavailableException(AuthBackend.LDAP, message);
         }
     }
 

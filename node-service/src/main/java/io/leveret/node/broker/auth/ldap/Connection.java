@@ -114,17 +114,23 @@ final class Connection implements Directory {
         return values;
     }
 
-    /** Checks whether an entry exists. Any other error is unknown, not an outage, because a bind name need not be a DN. */
-    Outcome checkExists(String dn) {
+    /** Reads a user's entry. An error from the server is unknown, not an outage, because a bind name need not be a DN. */
+    EntryState readEntryState(String dn, long nowMillis) {
         try {
             SearchResult result = ldap.search(
-                    dn, SearchScope.BASE, Filter.createPresenceFilter("objectClass"), SearchRequest.NO_ATTRIBUTES);
-            return result.getEntryCount() > 0 ? Outcome.YES : Outcome.UNKNOWN;
+                    dn,
+                    SearchScope.BASE,
+                    Filter.createPresenceFilter("objectClass"),
+                    EntryState.ACCOUNT_CONTROL,
+                    EntryState.ACCOUNT_EXPIRES);
+            return result.getEntryCount() > 0
+                    ? EntryState.of(result.getSearchEntries().get(0), nowMillis)
+                    : EntryState.UNKNOWN;
         } catch (LDAPSearchException e) {
             if (ResultCode.isClientSideResultCode(e.getResultCode())) {
                 throw toServerFailure(e);
             }
-            return e.getResultCode().equals(ResultCode.NO_SUCH_OBJECT) ? Outcome.NO : Outcome.UNKNOWN;
+            return e.getResultCode().equals(ResultCode.NO_SUCH_OBJECT) ? EntryState.MISSING : EntryState.UNKNOWN;
         }
     }
 
