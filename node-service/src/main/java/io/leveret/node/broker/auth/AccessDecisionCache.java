@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches a backend's access decisions for one connection or request. A grant that is in use is checked again in the
  * background, so publishers do not wait, and one that has expired is checked before its next use. Both outlast an
- * outage. A denial is used only once. Thread-safe.
+ * outage, in which the checks are repeated with a backoff. A denial is used only once. Thread-safe.
  *
  * <p>Holds at most {@link #MAX_GRANTS} decisions, plus one pending check per channel.
  */
@@ -42,6 +42,7 @@ final class AccessDecisionCache {
         private boolean isAllowed;
         private boolean isUsed;
         private boolean isInFlight;
+        private int failures;
         private long decidedAtNanos;
         private long usedAtNanos;
         private long recheckAtNanos;
@@ -128,8 +129,11 @@ final class AccessDecisionCache {
         decision.awaited = null;
         decision.isInFlight = false;
         decision.decidedAtNanos = now;
-        decision.recheckAtNanos = now + schedule.nextDelayNanos();
-        decision.expiresAtNanos = now + (decision.isAllowed ? schedule.maxAgeNanos() : DENIAL_TTL_NANOS);
+        decision.failures = error == null ? 0 : decision.failures + 1;
+        decision.recheckAtNanos = now + schedule.nextDelayNanos(decision.failures);
+        // A failed check renews an expired grant only briefly. One in steady use stays so, and its client never waits.
+        long maxAgeNanos = schedule.maxAgeNanos(wasAwaited ? decision.failures : 0);
+        decision.expiresAtNanos = now + (decision.isAllowed ? maxAgeNanos : DENIAL_TTL_NANOS);
         if (wasAwaited) {
             extendGrantsUsedBefore(startNanos, now);
         }

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.auth;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -11,6 +12,10 @@ final class RecheckSchedule {
     /** The fractions of its multiples are evenly spread, however many of them are used. */
     private static final double GOLDEN_RATIO = 0.6180339887498949;
 
+    private static final long MAX_AGE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /** Enough to exceed every interval, and too few to overflow. */
+    private static final int MAX_DOUBLINGS = 20;
+
     private final long maxAgeNanos;
     private final AtomicLong sequence = new AtomicLong();
 
@@ -18,14 +23,20 @@ final class RecheckSchedule {
         this.maxAgeNanos = interval.toNanos();
     }
 
-    /** Returns the age after which a grant must be checked before it is used. */
-    long maxAgeNanos() {
-        return maxAgeNanos;
+    /**
+     * Returns the age after which a grant must be checked before it is used.
+     *
+     * @param failures the number of consecutive failed checks, after which the age backs off exponentially
+     */
+    long maxAgeNanos(int failures) {
+        return failures == 0
+                ? maxAgeNanos
+                : Math.min(maxAgeNanos, MAX_AGE_AFTER_FAILURE_NANOS << Math.min(failures - 1, MAX_DOUBLINGS));
     }
 
     /** Returns an age for a background check: at least half of the maximum, and early enough that no client waits. */
-    long nextDelayNanos() {
+    long nextDelayNanos(int failures) {
         double fraction = (sequence.getAndIncrement() * GOLDEN_RATIO) % 1;
-        return (long) (maxAgeNanos * (2 + fraction) / 4);
+        return (long) (maxAgeNanos(failures) * (2 + fraction) / 4);
     }
 }

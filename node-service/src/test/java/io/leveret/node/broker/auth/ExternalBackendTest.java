@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The chain, the cache and outages, with a directory whose time the test controls. */
 class ExternalBackendTest {
@@ -93,6 +95,9 @@ class ExternalBackendTest {
         public CompletionStage<AccessResult> verifyAccess(
                 AccessCheck accessCheck, boolean isAwaited, Consumer<String> notes) {
             requests++;
+            if (bug != null) {
+                throw bug;
+            }
             return answer(() -> result);
         }
 
@@ -327,6 +332,45 @@ class ExternalBackendTest {
         directory.isFrozen = false;
         directory.result = AccessResult.DENIED;
         assertThatThrownBy(() -> readEveryMinute(client, 5)).hasMessageEndingWith("refused for user 'bob'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {240, 301})
+    void aFailedCheckIsRepeatedWithinSeconds(int ageSeconds) {
+        PermissionChecker client = runningClient();
+        clock.advanceMillis(ageSeconds * 1_000L);
+        directory.bug = new IllegalStateException();
+        client.checkReadQueue(QUEUE);
+
+        directory.bug = null;
+        directory.result = AccessResult.DENIED;
+        clock.advanceMillis(3_000);
+        assertThatThrownBy(() -> client.checkReadQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void aFailedCheckRenewsAnExpiredGrantOnlyBriefly() {
+        PermissionChecker client = runningClient();
+        clock.advanceMillis(301_000);
+        directory.bug = new IllegalStateException();
+        client.checkReadQueue(QUEUE);
+
+        directory.bug = null;
+        directory.isFrozen = true;
+        clock.advanceMillis(5_000);
+        assertThatThrownBy(() -> client.checkReadQueue(QUEUE)).isInstanceOf(AuthorizationPendingException.class);
+    }
+
+    @Test
+    void failingChecksBackOff() {
+        PermissionChecker client = runningClient();
+        directory.bug = new IllegalStateException();
+        directory.requests = 0;
+        for (int second = 0; second < 900; second++) {
+            clock.advanceMillis(1_000);
+            client.checkReadQueue(QUEUE);
+        }
+        assertThat(directory.requests).isBetween(8, 12);
     }
 
     @Test
