@@ -282,6 +282,17 @@ class LdapLoginTest {
         assertThat(account("ann", "ann-secret").tags()).containsExactly("management");
     }
 
+    @Test
+    void tagsForTheWholeClusterDoNotDependOnTheVhost() throws Exception {
+        new Server("127.0.0.1");
+        open(PATTERN, """
+                {tag_queries, [{administrator, {in_group, "cn=${vhost},o=test"}},
+                               {monitoring, {in_group, "cn=${vhost},o=test"}},
+                               {policymaker, {in_group, "cn=${vhost},o=test"}}]}""");
+
+        assertThat(tagsIn("admins")).containsExactly("policymaker");
+    }
+
     private List<String> tagsIn(String vhost) {
         LoginResult login = result(backend.logIn(
                 new LoginRequest("ann", "ann-secret".getBytes(UTF_8), new VhostName(vhost), true), notes::add));

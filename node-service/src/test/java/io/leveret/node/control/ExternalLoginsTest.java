@@ -86,8 +86,8 @@ class ExternalLoginsTest {
         String login = "{'username':'u','password':'ldap','peer_host':'127.0.0.1','vhost':'tagged'}";
         expect(200, "[\"policymaker\"]", ask("POST", "/authenticate?with=password", login, ""));
         expect(201, ask("PUT", "/vhosts/tagged", "{}", ""));
-        expect(200, "[\"policymaker\",\"monitoring\"]", ask("POST", "/authenticate?with=password", login, ""));
-        expect(200, "monitoring", ask("POST", "/explain-login?vhost=tagged", login, ""));
+        expect(200, "[\"policymaker\",\"impersonator\"]", ask("POST", "/authenticate?with=password", login, ""));
+        expect(200, "impersonator", ask("POST", "/explain-login?vhost=tagged", login, ""));
         expect(200, "[\"policymaker\"]", authenticate(node, "?with=password", "ldap"));
     }
 

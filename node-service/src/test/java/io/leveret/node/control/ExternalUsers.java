@@ -92,7 +92,7 @@ final class ExternalUsers implements AutoCloseable {
                 "LEVERET_LDAP_USER_DN_PATTERN",
                 "cn=${username}," + BASE,
                 "LEVERET_LDAP_TAG_QUERIES",
-                "[{policymaker, {constant, true}}, {monitoring, {equals, \"${vhost}\", \"tagged\"}}]",
+                "[{policymaker, {constant, true}}, {impersonator, {equals, \"${vhost}\", \"tagged\"}}]",
                 "LEVERET_LDAP_RESOURCE_ACCESS_QUERY",
                 "{in_group, \"cn=${permission}:${name},ou=g," + BASE + "\"}",
                 "LEVERET_LDAP_TOPIC_ACCESS_QUERY",

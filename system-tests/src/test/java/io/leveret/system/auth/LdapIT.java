@@ -144,8 +144,8 @@ class LdapIT {
                 Probe.get("/api/vhosts/shop/permissions"),
                 Probe.get("/api/vhosts/other/permissions"),
                 Probe.get("/api/permissions"));
-        assertThat(both.compare("bob", Slapd.password("bob"), probes))
-                .containsExactly("GET /api/vhosts/shop/permissions");
+        Stricter noVhost = new Stricter("GET /api/vhosts/shop/permissions", "these tags apply to all vhosts");
+        assertThat(both.compare("bob", Slapd.password("bob"), probes, noVhost)).isEmpty();
     }
 
     private static void compareOddNames(AccessComparison both) throws Exception {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class LdapBackend implements AuthBackend {
     /** Maximum password size. Servers close the connection on a huge request, which would appear to be an outage. */
     static final int MAX_PASSWORD_BYTES = 1_024;
+
+    /** Tags that apply to all vhosts. The client chooses the vhost of a login, so their queries do not get it. */
+    private static final Set<String> CLUSTER_WIDE_TAGS = Set.of("administrator", "monitoring");
 
     private final ServerPool servers;
     private final AccessSearcher searcher;
@@ -159,10 +163,14 @@ final class LdapBackend implements AuthBackend {
     private LoginResult createAccount(LoginAttempt login, String dn, Directory directory) {
         login.notes().accept("the DN is " + dn);
         searcher.onLogin(dn, login.identity());
-        QueryContext context =
-                new QueryContext(Variables.ofTags(login.user(), dn, login.vhost()), directory, login.notes());
+        QueryContext withoutVhost =
+                new QueryContext(Variables.ofTags(login.user(), dn, null), directory, login.notes());
+        QueryContext withVhost = login.vhost() == null
+                ? withoutVhost
+                : new QueryContext(Variables.ofTags(login.user(), dn, login.vhost()), directory, login.notes());
         List<String> tags = new ArrayList<>();
         for (Map.Entry<String, Query> entry : queries.tags().entrySet()) {
+            QueryContext context = CLUSTER_WIDE_TAGS.contains(entry.getKey()) ? withoutVhost : withVhost;
             Outcome outcome = entry.getValue().evaluate(context);
             if (outcome == Outcome.ABORTED) {
                 return new LoginResult.Refused("the query for the tag " + entry.getKey() + " has failed");
