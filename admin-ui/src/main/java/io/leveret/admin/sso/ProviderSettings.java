@@ -35,14 +35,15 @@ public record ProviderSettings(String discoveryUrl, String keysUrl, String logou
                 .filter(url -> !url.isEmpty())
                 .map(ProviderSettings::host)
                 .toList();
-        Trust trust = provider.get("https.verify").equals("verify_none") ? Trust.ANY : Trust.CA_FILE;
+        boolean isNodeHost = nodeHosts.contains(host(discoveryUrl));
+        Trust trust = isNodeHost && provider.get("https.verify").equals("verify_none") ? Trust.ANY : Trust.CA_FILE;
         boolean isKeysUrlSafe = keysUrl.startsWith("https:") || OAuthProviderSettings.allowsHttp(env, keysUrl);
         return new ProviderSettings(
                 discoveryUrl,
                 SsoSettings.isUrl(keysUrl) && isKeysUrlSafe ? keysUrl : "",
                 SsoSettings.isUrl(logoutUrl) ? logoutUrl : "",
                 provider.values().getOrDefault("https.cacertfile", topLevel.get("https.cacertfile")),
-                nodeHosts.isEmpty() || nodeHosts.contains(host(discoveryUrl)) ? trust : Trust.CA_FILE_AND_JAVA);
+                nodeHosts.isEmpty() || isNodeHost ? trust : Trust.CA_FILE_AND_JAVA);
     }
 
     private static String host(String url) {

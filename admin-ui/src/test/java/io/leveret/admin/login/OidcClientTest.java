@@ -165,6 +165,8 @@ class OidcClientTest {
         logIn(client("", Map.of("issuer", provider.url(), "https.verify", "verify_none")), provider.key);
         assertThatThrownBy(() -> begin(client("", Map.of("issuer", otherHost, "https.verify", "verify_none"))))
                 .hasMessageContaining("unavailable");
+        assertThatThrownBy(() -> begin(client("", Map.of("https.verify", "verify_none"))))
+                .hasMessageContaining("unavailable");
         logIn(client("", Map.of("issuer", otherHost, "https.cacertfile", caFile)), provider.key);
     }
 
