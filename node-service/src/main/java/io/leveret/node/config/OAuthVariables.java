@@ -71,7 +71,7 @@ final class OAuthVariables {
     private final KeyConfig topLevelKeys;
 
     /** A provider, and the static keys of the resource servers that have no {@code key_config}. */
-    private record KeySource(Provider provider, KeyConfig keys) {}
+    private record KeySource(Provider provider, KeyConfig keys, boolean isDefined) {}
 
     private OAuthVariables(EnvironmentSettings env) {
         this.env = env;
@@ -145,6 +145,7 @@ final class OAuthVariables {
         KeySource source = providers.computeIfAbsent(
                 config.string("oauth_provider_id", variable(OAuthProviderSettings.DEFAULT_PROVIDER)),
                 this::readProvider);
+        KeyConfig staticKeys = keys == null ? source.keys() : signingKeys.read(keys, SigningKeyVariables.NO_KEYS);
         ResourceServer server = new ResourceServer(
                 id,
                 config.string("resource_server_type", variable("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE")),
@@ -152,9 +153,12 @@ final class OAuthVariables {
                 config.string("extra_scopes_source", variable("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY")),
                 aliases(aliases == null ? TermMap.read(env, "LEVERET_OAUTH2_SCOPE_ALIASES") : aliases),
                 config.strings("preferred_username_claims", env.list("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
-                keys == null ? source.keys() : signingKeys.read(keys, SigningKeyVariables.NO_KEYS),
+                // An undefined provider has no issuer, so a static key would accept the tokens of any.
+                source.isDefined() ? staticKeys : SigningKeyVariables.NO_KEYS,
                 source.provider());
-        if (server.keys().byId().isEmpty() && !server.provider().publishesKeys()) {
+        if (source.isDefined()
+                && staticKeys.byId().isEmpty()
+                && !server.provider().publishesKeys()) {
             warnings.add("the resource server '" + id + "' has no signing keys, so its tokens are refused: set"
                     + " auth_oauth2.issuer (LEVERET_OAUTH2_ISSUER), auth_oauth2.jwks_url or auth_oauth2.signing_keys");
         }
@@ -173,9 +177,10 @@ final class OAuthVariables {
     private KeySource readProvider(String name) {
         try {
             OAuthProviderSettings config = OAuthProviderSettings.find(this::variable, name);
+            boolean isDefined = config != null;
             if (config == null) {
                 warnings.add("the OAuth 2 provider '" + name + "' is not in auth_oauth2.oauth_providers"
-                        + " (LEVERET_OAUTH2_PROVIDERS), so only auth_oauth2.signing_keys can verify its tokens");
+                        + " (LEVERET_OAUTH2_PROVIDERS), so its tokens are refused");
                 config = new OAuthProviderSettings(name, Map.of());
             }
             warnUnknown("the OAuth 2 provider '" + name + "'", config.values().keySet(), PROVIDER_KEYS);
@@ -186,7 +191,7 @@ final class OAuthVariables {
                     discoveryAddress(config),
                     config.get("jwks_uri").isEmpty() ? null : keyAddress(config, "jwks_uri", config.get("jwks_uri")),
                     readTls(config));
-            return new KeySource(provider, readKeys(config));
+            return new KeySource(provider, readKeys(config), isDefined);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }

@@ -301,6 +301,19 @@ class TokenTest extends TokenFixture {
     }
 
     @Test
+    void noStaticKeyVerifiesTheTokensOfAnUnknownProvider() throws Exception {
+        openWithKey("", """
+                {resource_servers, #{
+                  shop => [{oauth_provider_id, typo}],
+                  lab => [{oauth_provider_id, typo}, {key_config, [{signing_keys, #{k1 => {pem_file, "%s"}}}]}]}}""".formatted(file(pem(SIGNER.getKeyPair()))));
+
+        assertThat(warnings).contains("provider 'typo' is not in", "its tokens are refused");
+        accepted(token());
+        refusal(token("aud", "shop"));
+        refusal(token("aud", "lab"));
+    }
+
+    @Test
     void aMisspeltProviderKeyInRabbitMqConfStopsTheStart() {
         assertThatThrownBy(() -> open("auth_oauth2.oauth_providers.x.isuer = a", ""))
                 .hasMessageContaining("rabbitmq.conf:2 auth_oauth2.oauth_providers.x.isuer: unknown");
