@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ public final class ClientListeners {
 
     /** A reason to keep the ports closed. They reopen when no reason remains. */
     public enum Suspension {
-        OPERATOR("they were suspended: run resume_listeners to open them"),
+        OPERATOR("an operator has suspended them"),
         MAINTENANCE("this node is drained: run revive to open them"),
         PAUSE("this node is paused"),
         SHUTDOWN("this node is stopping");
@@ -61,8 +62,20 @@ public final class ClientListeners {
         boolean hasChanged = isSuspended ? suspensions.add(suspension) : suspensions.remove(suspension);
         if (hasChanged && isSuspended && !listeners.isEmpty()) {
             LOG.info("closing the client ports, because {}", suspension.description);
+            if (suspension == Suspension.OPERATOR) {
+                LOG.warn(
+                        "{} listeners are suspended: run resume_listeners to accept connections again",
+                        protocolNames());
+            }
         }
         return whenUpdated();
+    }
+
+    private String protocolNames() {
+        return listeners.stream()
+                .map(listener -> listener.protocol.names().logName())
+                .distinct()
+                .collect(Collectors.joining(" and "));
     }
 
     /**
