@@ -43,10 +43,13 @@ final class GateSelector {
     private record Candidate(Row row, boolean isBroad, int rank, int distance) {}
 
     private final PlanFile plan;
+    private final Map<String, List<String>> subclasses;
     private final List<Row> hashOrder;
 
-    GateSelector(PlanFile plan, long hash) {
+    /** @param subclasses the direct subclasses of each test class */
+    GateSelector(PlanFile plan, Map<String, List<String>> subclasses, long hash) {
         this.plan = plan;
+        this.subclasses = subclasses;
         hashOrder = new ArrayList<>(plan.rows());
         hashOrder.removeIf(row -> row.isCore() || row.isLong());
         Collections.rotate(hashOrder, -Math.floorMod(hash, hashOrder.size()));
@@ -103,19 +106,32 @@ final class GateSelector {
         return candidates;
     }
 
-    /** Returns the tests of each path that the files belong to. A test class is a path that selects only itself. */
+    /** Returns the tests of each path that the files belong to. A test class is a path of its own. */
     private Map<String, List<Row>> testsOf(List<String> files) {
         Map<String, List<Row>> testsByPath = new HashMap<>();
         for (String file : files) {
             Matcher test = TEST_SOURCE.matcher(file);
             if (test.matches()) {
-                testsByPath.put(file, plan.rowsOfClass(test.group(1)));
+                testsByPath.put(file, testsOfClass(test.group(1)));
             } else if (!file.endsWith(".md")) {
                 plan.findPath(file).ifPresent(path -> testsByPath.computeIfAbsent(path, this::testsOfPath));
             }
         }
         testsByPath.values().removeIf(List::isEmpty);
         return testsByPath;
+    }
+
+    /** Returns the rows of a test class and of all its subclasses. */
+    private List<Row> testsOfClass(String testClass) {
+        List<String> classes = new ArrayList<>(List.of(testClass));
+        for (int i = 0; i < classes.size(); i++) {
+            for (String subclass : subclasses.getOrDefault(classes.get(i), List.of())) {
+                if (!classes.contains(subclass)) {
+                    classes.add(subclass);
+                }
+            }
+        }
+        return classes.stream().flatMap(name -> plan.rowsOfClass(name).stream()).toList();
     }
 
     private List<Row> testsOfPath(String path) {

@@ -5,8 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +19,7 @@ import java.util.stream.Stream;
  */
 record GitHistory(Path checkout) {
     private static final int MAX_COMMITS = 200;
+    private static final Pattern SUBCLASS = Pattern.compile("class (\\w+) extends (\\w+)");
 
     /** Returns the latest changes, or none outside a repository. */
     List<List<String>> latest() {
@@ -24,6 +29,20 @@ record GitHistory(Path checkout) {
     List<List<String>> since(String revision) {
         return changes(revision + "..HEAD")
                 .orElseThrow(() -> new IllegalArgumentException("git does not know the revision '" + revision + "'"));
+    }
+
+    /** Returns the direct subclasses that each class has in the test sources, by simple names. */
+    Map<String, List<String>> subclasses() {
+        Map<String, List<String>> subclasses = new HashMap<>();
+        Matcher declaration =
+                SUBCLASS.matcher(git("grep", "--no-color", "-h", "class .* extends ", "--", ":(top)*/src/test/*.java")
+                        .orElse(""));
+        while (declaration.find()) {
+            subclasses
+                    .computeIfAbsent(declaration.group(2), name -> new ArrayList<>())
+                    .add(declaration.group(1));
+        }
+        return subclasses;
     }
 
     private Optional<List<List<String>>> changes(String range) {

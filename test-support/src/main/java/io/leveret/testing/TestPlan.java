@@ -102,7 +102,7 @@ public final class TestPlan {
             return;
         }
         String since = properties.getProperty("since");
-        GateSelector selector = new GateSelector(file, hash.getAsLong());
+        GateSelector selector = new GateSelector(file, history.subclasses(), hash.getAsLong());
         GateSelector.Result gate = since == null
                 ? selector.select(history.latest(), GateSelector.RECENT_CHANGES)
                 : selector.select(history.since(since), Integer.MAX_VALUE);

@@ -151,6 +151,23 @@ class GateSelectorTest {
     }
 
     @Test
+    void aChangedBaseClassSelectsItsSubclasses() throws IOException {
+        String tests = "node-service/src/test/java/io/leveret/node/a/";
+        edit(tests + "BaseTest.java");
+        Files.writeString(checkout.resolve(tests + "Middle.java"), "abstract class Middle extends BaseTest {}");
+        Files.writeString(checkout.resolve(tests + "BIT.java"), "class BIT extends Middle {}");
+        Files.writeString(checkout.resolve(tests + "ShortTest.java"), "class ShortTest extends BaseTest {}");
+        commit();
+        git("tag", "base");
+        commit(tests + "ShortTest.java");
+        assertThat(gate(PLAN, 0, Map.of("since", "base")).report()).noneMatch(line -> line.contains("the changes"));
+
+        commit(tests + "BaseTest.java");
+        checkout = Files.createDirectories(checkout.resolve("other-module"));
+        assertThat(gate(PLAN, 0, Map.of("since", "base")).report()).contains("For the changes: BIT");
+    }
+
+    @Test
     void theNewestChangeComesFirstAndTheRestIsPrinted() throws IOException {
         commit(B);
         commit("long/file");
