@@ -41,6 +41,7 @@ import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAsideStore;
+import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -95,6 +96,9 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         LoggedErrors.watch();
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", directory.toString(), "LEVERET_BIND", "127.0.0.1"));
+        // The node reports a listener only if it is bound to the configured address.
+        int configuredPort = FreePorts.choose(1).get(0);
+        all.put("LEVERET_AMQP_PORT", String.valueOf(configuredPort));
         NodeConfig config = NodeConfig.fromEnvironment(all);
         NodeName name = config.nodeName();
         SystemClock clock = new SystemClock();
@@ -130,7 +134,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         loops,
                         clock,
                         randomness),
-                listener.apply(new ListenerSettings()).on(0, "test", name + "/1"),
+                listener.apply(new ListenerSettings()).on(configuredPort, "test", name + "/1"),
                 opened,
                 faults);
         amqp = parts.clients;
