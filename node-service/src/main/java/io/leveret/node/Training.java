@@ -13,6 +13,7 @@ import io.leveret.node.server.NodeServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,11 @@ public final class Training {
     private static final int NODE_COUNT = 3;
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORTS_PER_NODE = 6;
+
+    /** Below the ephemeral ports, which a connection between the nodes could take before its listener binds it. */
+    private static final int FIRST_PORT = 26_000;
+
+    private static final int PORT_COUNT = 6_000;
     private static final long START_TIMEOUT_SECONDS = 120;
     private static final String DEFINITIONS = """
             {"policies": [{"vhost": "/", "name": "all", "pattern": "^training",
@@ -147,14 +154,23 @@ public final class Training {
         return nodes;
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<Integer> ports = new ArrayList<>();
-        try (CloseStack sockets = new CloseStack()) {
-            while (ports.size() < count) {
-                ports.add(sockets.add(new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK)))
-                        .getLocalPort());
-            }
+    private static List<Integer> freePorts(int count) {
+        byte[] random = new byte[Integer.BYTES];
+        new SecureRandomness().fill(random);
+        int offset = Math.floorMod(ByteBuffer.wrap(random).getInt(), PORT_COUNT);
+        return IntStream.range(offset, offset + PORT_COUNT)
+                .map(position -> FIRST_PORT + position % PORT_COUNT)
+                .filter(Training::isFree)
+                .limit(count)
+                .boxed()
+                .toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK))) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
         }
-        return ports;
     }
 }
