@@ -17,6 +17,9 @@ import io.leveret.node.broker.vhost.PublishSource.Rule;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.clients.ClientTotals.Total;
 import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.view.JsonProperties;
 import io.leveret.node.server.ControlFixture;
@@ -55,16 +58,16 @@ import tools.jackson.databind.json.JsonMapper;
 class EveryPublishSourceTest {
     /** The columns are in the order of {@link Rule}. */
     private static final String TABLE = """
-                        lease rights size user_id expiration alarms internal copy replies tracing statistics
-            CLIENT      x     x      x    x       x          x      x        x    x       x       x
-            HTTP        x     x      x    x       x          x      x        x    x       x       x
-            BRIDGE      x     x      -    -       -          x      x        x    x       x       x
-            STANDBY     x     x      -    -       -          x      x        -    x       x       x
-            QUEUE_LINK  x     x      -    -       -          x      -        -    -       x       -
-            MOVE        x     -      -    -       -          x      -        -    -       -       -
-            RESTORE     -     -      -    -       -          x      -        -    -       -       -
-            DEAD_LETTER x     -      -    -       -          -      -        -    -       -       -
-            NOTICE      -     -      -    -       -          -      -        -    -       -       -
+                        lease rights size user_id expiration alarms internal copy replies keys tracing statistics
+            CLIENT      x     x      x    x       x          x      x        x    x       x    x       x
+            HTTP        x     x      x    x       x          x      x        x    x       x    x       x
+            BRIDGE      x     x      -    -       -          x      x        x    x       x    x       x
+            STANDBY     x     x      -    -       -          x      x        -    x       x    x       x
+            QUEUE_LINK  x     x      -    -       -          x      -        -    -       -    x       -
+            MOVE        x     -      -    -       -          x      -        -    -       -    -       -
+            RESTORE     -     -      -    -       -          x      -        -    -       -    -       -
+            DEAD_LETTER x     -      -    -       -          -      -        -    -       -    -       -
+            NOTICE      -     -      -    -       -          -      -        -    -       -    -       -
             """;
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -94,6 +97,11 @@ class EveryPublishSourceTest {
         Map<String, String> settings = Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MAX_MESSAGE_BYTES));
         ServerLimits limits = new ServerLimits(1_000, 1_000, MAX_MESSAGE_BYTES, 64 << 20);
         node = new ControlFixture(directory, settings, listener -> listener.withLimits(listener.channelMax(), limits));
+        node.context()
+                .store()
+                .propose(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.MESSAGE_DEDUPLICATION.flag())))
+                .toCompletableFuture()
+                .get();
     }
 
     @BeforeEach
@@ -146,6 +154,7 @@ class EveryPublishSourceTest {
             }
             case ALARMS -> "blocked";
             case INTERNAL_EXCHANGES -> throughInternalExchange();
+            case DEDUPLICATION -> withKnownKey();
             case LEASE, STANDBY_COPY, REPLIES, TRACING, STATISTICS -> null;
         };
         Callable<Boolean> effect = switch (rule) {
@@ -166,6 +175,11 @@ class EveryPublishSourceTest {
             assertThat(send.call()).contains(refusal);
             assertThat(watcher.messageCount("to")).isZero();
             assertThat(arrived).isEmpty();
+        } else if (isApplied && rule == Rule.DEDUPLICATION) {
+            assertThat(send.call()).isEqualTo(TAKEN);
+            watcher.basicPublish("", "to", null, "marker".getBytes(UTF_8));
+            soon().until(() -> !arrived.isEmpty());
+            assertThat(arrived).map(EveryPublishSourceTest::text).containsExactly("marker");
         } else {
             assertThat(send.call()).isEqualTo(TAKEN);
             soon().until(() -> arrived.size() == 1);
@@ -337,6 +351,21 @@ class EveryPublishSourceTest {
                 yield take("ack_requeue_false");
             }
         };
+    }
+
+    /** Lets the queue deduplicate, and consumes a message with the key of the one that will be sent. */
+    private String withKnownKey() throws Exception {
+        watcher.queueDelete("to");
+        watcher.queueDeclare("to", true, false, false, Map.of("x-message-deduplication", true, "x-cache-size", 10));
+        watcher.queueBind("to", "amq.topic", "#");
+        watcher.basicConsume("to", true, (tag, delivery) -> arrived.add(delivery), tag -> {});
+        Map<String, Object> headers = Map.of("x-deduplication-header", "known");
+        properties.put("headers", headers);
+        watcher.basicPublish(
+                "", "to", new AMQP.BasicProperties.Builder().headers(headers).build(), new byte[0]);
+        soon().until(() -> arrived.size() == 1);
+        arrived.clear();
+        return null;
     }
 
     private String publish() throws Exception {

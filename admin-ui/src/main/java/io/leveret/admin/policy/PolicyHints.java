@@ -26,6 +26,9 @@ final class PolicyHints {
                     key("Dead letter routing key", PolicyKeys.DEAD_LETTER_ROUTING_KEY),
                     new Hint("Dead letter at least once", PolicyKeys.DEAD_LETTER_STRATEGY + "=at-least-once"),
                     new Hint("Reject when full", PolicyKeys.OVERFLOW + "=reject-publish"),
+                    new Hint(
+                            "Deduplicate for 10 minutes",
+                            PolicyKeys.MESSAGE_DEDUPLICATION + "=true; " + PolicyKeys.CACHE_TTL + "=600000"),
                     new Hint("Lazy", PolicyKeys.QUEUE_MODE + "=lazy")));
 
     private static final List<Group> POLICY_GROUPS = List.of(
@@ -47,6 +50,7 @@ final class PolicyHints {
                             key("HA promote on failure", PolicyKeys.HA_PROMOTE_ON_FAILURE),
                             key("HA minimum in sync", PolicyKeys.HA_MIN_IN_SYNC),
                             key("HA replace lost", PolicyKeys.HA_REPLACE_LOST),
+                            new Hint("Keep unacked in a failover", PolicyKeys.HA_KEEP_UNACKED + "=true"),
                             key("Leader locator", PolicyKeys.QUEUE_MASTER_LOCATOR))),
             QUEUES,
             new Group("Exchanges", List.of(key("Alternate exchange", PolicyKeys.ALTERNATE_EXCHANGE))));

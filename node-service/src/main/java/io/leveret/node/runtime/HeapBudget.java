@@ -29,6 +29,14 @@ public enum HeapBudget {
      * buffers of the log and of a segment), and a queue leader may receive such a body from each node concurrently.
      */
     LARGEST_BODY(1, 16),
+    /** The deduplication keys of all replicas. The other budgets leave little of a small heap. */
+    DEDUPLICATION_KEYS(1, 12) {
+        @Override
+        public long bytesFor(long heapBytes) {
+            return Math.max(1 << 20, super.bytesFor(heapBytes - (192 << 20)));
+        }
+    },
+
     /** Records waiting to be written to the journal. */
     JOURNAL(1, 32, 32),
     /** Data that this node's leaders have accepted, but a given replica node has not yet stored. */

@@ -7,9 +7,13 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.Inheritance;
+import io.leveret.node.broker.queue.core.KeyMemory;
+import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueLeader;
@@ -72,7 +76,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
             core = SEAMS.leader(state, placement, LeaderSettings.DEFAULT, this, this);
             core.setReplicatedCheck(isCopied);
             queue = new QueueLeader(
-                    new QueueLeader.Dependencies(
+                    new LeaderDependencies(
                             executor,
                             executor,
                             state.queue(),
@@ -81,12 +85,12 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                             DeliveryMemory.standalone(),
                             (id, message, why, committed) ->
                                     deadLetters.add(new DeadLetter(body(message), () -> inBatch(committed))),
-                            state.end(),
-                            null,
+                            new KeyMemory(0),
+                            Inheritance.unknown(state.end()),
                             this),
                     QueueSettings.of(definition.arguments(), Map.of()));
             served = new LeaderDriver(core, queue, this::readCopies, mode, new PlannedMove.Timeouts(1, 1), () -> false);
-            served.start(false);
+            served.start(false, DuplicateSettings.NONE);
         });
     }
 

@@ -19,6 +19,7 @@ import io.leveret.node.cluster.metadata.BootstrapDefinitions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Guest;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.raft.StoredMetadata;
@@ -53,6 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -76,6 +78,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     private final ControlContext scope;
     public final DiskStallDetector stallDetector = new DiskStallDetector(Duration.ofMillis(100), new SystemClock());
+    private final ClusterQueueDirectory queues;
     public final int port;
     public final int amqpPort;
     boolean isStopped;
@@ -137,6 +140,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 listener.apply(new ListenerSettings()).on(configuredPort, "test", name + "/1"),
                 opened,
                 faults);
+        queues = parts.queues;
         amqp = parts.clients;
         scope = ControlApiWiring.connect(parts);
         metadata.apply(BootstrapDefinitions.formCommand("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
@@ -178,6 +182,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     /** The clients of the node, which alarms block. */
+    /** Whether a publisher or subscription still holds state for a queue. */
+    boolean hasQueueClients() {
+        return queues.usesQueuesLedBy(Set.of(store.localNode()));
+    }
+
     public ConnectionRegistry connections() {
         return amqp.connections();
     }

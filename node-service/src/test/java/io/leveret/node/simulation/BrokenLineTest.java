@@ -121,8 +121,8 @@ class BrokenLineTest {
                     8),
             new Line(
                     "an ack is swallowed",
-                    "broker/queue/core/QueueLeader.java",
-                    "                counters.acked++;\n",
+                    "broker/queue/core/SettlementHandler.java",
+                    "            counters.acked++;\n",
                     "                if (counters.acked++ % 5 == 4) {\n                    return;\n                }\n",
                     5),
             new Line(
@@ -206,6 +206,40 @@ class BrokenLineTest {
                     "!settings.allows(readySet.count(), readySet.bytes())\n",
                     "!settings.allows(readySet.count() + 1, readySet.bytes())\n",
                     5));
+
+    /** Lines of claims, reservations and deduplication keys. */
+    private static final List<Line> DUPLICATE_LINES = List.of(
+            new Line(
+                    "a refused publish leaves its key",
+                    "broker/queue/core/QueueLeader.java",
+                    "!tryMakeRoomFor(message)) {\n",
+                    "!tryMakeRoomFor(message)) {\n if (keys.newKey(message) != null) {"
+                            + " log.append(new QueueEvent.KeyAdded(lastPublished, keys.newKey(message))); }\n",
+                    29),
+            new Line(
+                    "a cut has no keys and no reservation",
+                    CORE + "ReplicaState.java",
+                    "        queue.setAuxiliary(cut.auxiliary().copy());\n",
+                    "",
+                    5),
+            new Line(
+                    "a reservation counts before it is replicated",
+                    "broker/queue/core/DeliveryGate.java",
+                    "allowed = allowed.min(upTo);",
+                    "allowed = upTo;",
+                    3),
+            new Line(
+                    "uncommitted messages are delivered",
+                    "broker/queue/core/DeliveryGate.java",
+                    "needsCommit && first.isAfter(",
+                    "false && first.isAfter(",
+                    22),
+            new Line(
+                    "a reservation shrinks below a delivery",
+                    "broker/queue/core/QueueLeader.java",
+                    "        gate.onDelivered(epoch, index);\n",
+                    "",
+                    67));
 
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
     private static final List<Line> JOURNAL_LINES = List.of(
@@ -309,6 +343,12 @@ class BrokenLineTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> theSimulationWithClaimsAndKeysNotices() {
+        return DUPLICATE_LINES.stream()
+                .map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofDuplicates")));
+    }
+
+    @TestFactory
     Stream<DynamicTest> theSimulationWithARealJournalNotices() {
         return JOURNAL_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofJournal")));
     }
@@ -347,6 +387,7 @@ class BrokenLineTest {
     private static @Nullable String intact(String simulation, long seed) {
         return switch (simulation) {
             case "ofCluster" -> SeedRun.ofCluster(seed);
+            case "ofDuplicates" -> SeedRun.ofDuplicates(seed);
             case "ofJournal" -> SeedRun.ofJournal(seed);
             case "ofPair" -> SeedRun.ofPair(seed);
             default -> SeedRun.ofSites(seed);

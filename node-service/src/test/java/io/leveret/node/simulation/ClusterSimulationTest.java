@@ -4,6 +4,8 @@ import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.simulation.SimulatedCluster.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the replication protocol with random schedules. */
 class ClusterSimulationTest {
@@ -26,15 +28,25 @@ class ClusterSimulationTest {
         runAll(Role.ACCIDENTS);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "ACCIDENTS"})
+    void invariantsHoldWithClaimsAndDeduplication(Role role) {
+        runAll(role, true);
+    }
+
     private static void runAll(Role role) {
+        runAll(role, false);
+    }
+
+    private static void runAll(Role role, boolean hasDuplicates) {
         long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
-            Coverage one = SEEDS.run(
-                    seed,
-                    each -> new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role)
-                            .withEvictions(each)
-                            .run());
+            Coverage one = SEEDS.run(seed, each -> {
+                SimulatedCluster cluster =
+                        new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role).withEvictions(each);
+                return (hasDuplicates ? cluster.withDuplicates(each) : cluster).run();
+            });
             all.add(one);
         }
         System.out.println(rounds + " seeds: " + all);

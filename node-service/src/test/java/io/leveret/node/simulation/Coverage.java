@@ -24,6 +24,8 @@ final class Coverage {
     int checkpoints;
     int deletes;
     int merges;
+    int deduplicated;
+    int claimed;
     int late;
     int evictions;
     int takeOvers;
@@ -63,6 +65,8 @@ final class Coverage {
         checkpoints += other.checkpoints;
         deletes += other.deletes;
         merges += other.merges;
+        deduplicated += other.deduplicated;
+        claimed += other.claimed;
         late += other.late;
         evictions += other.evictions;
         takeOvers += other.takeOvers;
@@ -84,7 +88,8 @@ final class Coverage {
                 + corruptions
                 + ", checkpoints "
                 + checkpoints + ", deletes "
-                + deletes + ", merged " + merges + ", shrinks asked " + late + ", evictions " + evictions
+                + deletes + ", deduplicated " + deduplicated + ", claimed " + claimed + ", merged " + merges
+                + ", shrinks asked " + late + ", evictions " + evictions
                 + ", takeovers " + takeOvers + ", purged " + purged
                 + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins
                 + ", left " + leaves + ", forgotten " + forgets + ", brought back " + broughtBack + ", set aside "

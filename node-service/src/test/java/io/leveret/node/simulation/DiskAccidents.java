@@ -149,7 +149,7 @@ final class DiskAccidents {
         return node.recoveredStates.get(stream).queue().live().count();
     }
 
-    private static ClusterCommand.@Nullable NodeUp upIn(ClusterCommand command) {
+    static ClusterCommand.@Nullable NodeUp upIn(ClusterCommand command) {
         if (command instanceof ClusterCommand.NodeBack back) {
             return back.up();
         }

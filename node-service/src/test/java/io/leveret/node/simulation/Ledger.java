@@ -12,6 +12,7 @@ import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -32,7 +33,13 @@ final class Ledger {
 
     private record Settle(MessageId event, PublishId message) {}
 
+    /** A publish that the leader of an epoch took for a duplicate. It is named by its body. */
+    private record Duplicate(String body, long epoch) {}
+
     private final boolean isDurable;
+    private final Map<Duplicate, MessageId> originals = new HashMap<>();
+    private final Map<MessageId, Message> contents = new HashMap<>();
+    private final Set<PublishId> confirmedDuplicates = new HashSet<>();
     private final Map<MessageId, byte[]> events = new HashMap<>();
     private final Map<MessageId, PublishId> messages = new HashMap<>();
     private final Map<PublishId, List<MessageId>> ids = new HashMap<>();
@@ -182,6 +189,7 @@ final class Ledger {
             if (queued.event() instanceof QueueEvent.Published published) {
                 Message message = published.message();
                 messages.put(queued.id(), message.publishId());
+                contents.put(queued.id(), message);
                 ids.computeIfAbsent(message.publishId(), each -> new ArrayList<>())
                         .add(queued.id());
             } else if (queued.event() instanceof QueueEvent.Settled settled) {
@@ -191,7 +199,16 @@ final class Ledger {
     }
 
     boolean isAnswered(PublishId publish) {
-        return confirmed.containsKey(publish) || refused.contains(publish);
+        return confirmed.containsKey(publish) || refused.contains(publish) || confirmedDuplicates.contains(publish);
+    }
+
+    /** A leader drops a publish, because it has accepted another with the same key. */
+    void deduplicated(Message message, MessageId original, long epoch) {
+        Message content = contents.get(original);
+        if (content == null || !SimulatedDuplicates.keyOf(content).equals(SimulatedDuplicates.keyOf(message))) {
+            throw new Violation("I17 " + original + " is no message with key " + SimulatedDuplicates.keyOf(message));
+        }
+        originals.put(new Duplicate(new String(message.body(), StandardCharsets.UTF_8), epoch), original);
     }
 
     /** Not every event of this kind is journalled or streamed. */
@@ -327,7 +344,16 @@ final class Ledger {
             if (answer == null) {
                 throw new Violation("I1 " + message + " confirmed, and no leader did");
             }
-            confirmed.put(message, new Confirm(isPersistent && isDurable, answer.inSync()));
+            MessageId original = originals.get(new Duplicate(channel + " " + number, answerEpochs.get(message)));
+            if (original == null) {
+                confirmed.put(message, new Confirm(isPersistent && isDurable, answer.inSync()));
+            } else {
+                // The confirm of a duplicate makes the same promise for its original.
+                boolean isStored =
+                        isPersistent && isDurable && contents.get(original).isPersistent();
+                confirmedDuplicates.add(message);
+                confirmed.putIfAbsent(messages.get(original), new Confirm(isStored, answer.inSync()));
+            }
         } else {
             refused.add(message);
         }

@@ -58,6 +58,7 @@ final class MemberChecks {
     }
 
     private void compare(int node, SimulatedReplica replica, SimulatedReplica leader, boolean isThorough) {
+        SimulatedDuplicates.checkKeys(node, replica.state);
         boolean isSame = replica.state
                 .queue()
                 .live()
@@ -187,7 +188,7 @@ final class MemberChecks {
             }
         }
         SimulatedReplica leader = cluster.node(SimulatedMetadata.number(image, placement.leader())).replica;
-        if (leader == null || leader.leader == null || !leader.leader.isQuiescent()) {
+        if (leader == null || leader.leader == null || !leader.leader.isQuiescent() || leader.isAwaitingClaims) {
             return false;
         }
         for (SimulatedNode each : cluster.nodes) {

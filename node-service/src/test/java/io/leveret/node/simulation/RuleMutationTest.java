@@ -63,6 +63,13 @@ class RuleMutationTest {
             new Mutant("MOVE_IS_OF_THE_LAST_EPOCH", 5),
             new Mutant("CANCELLED_MOVE_WAITS_FOR_COMMIT", 20));
 
+    /** These need a queue with claims and deduplication. */
+    private static final List<Mutant> CAUGHT_WITH_DUPLICATES = List.of(
+            new Mutant("RESERVATION_ENDS_WITH_LOSS", 1628),
+            new Mutant("KNOWN_KEY_WAITS_FOR_COMMIT", 22),
+            new Mutant("KEYS_ROLL_BACK", 85),
+            new Mutant("KEYS_OF_UNKNOWN_ARE_DISCARDED", 82));
+
     private static final List<String> SHOWN_ELSEWHERE = List.of(
             "EPOCHS_ARE_FENCED",
             "HELLO_IS_NUMBERED",
@@ -78,18 +85,22 @@ class RuleMutationTest {
     @Test
     void noRuleIsLeftOut() {
         List<String> shown = new ArrayList<>(SHOWN_ELSEWHERE);
-        CAUGHT.forEach(mutant -> shown.add(mutant.rule()));
+        mutants().forEach(mutant -> shown.add(mutant.rule()));
         assertThat(shown).containsExactlyInAnyOrderElementsOf(Seams.rules());
     }
 
     @TestFactory
     Stream<DynamicTest> everyRuleIsMissedWhenItIsGone() {
-        return CAUGHT.stream()
+        return mutants()
                 .map(mutant -> DynamicTest.dynamicTest(
                         mutant.rule(),
                         () -> assertThat(caughtBy(mutant))
                                 .as("without " + mutant.rule() + " a seed of " + MAX_SEEDS + " breaks an invariant")
                                 .isPositive()));
+    }
+
+    private static Stream<Mutant> mutants() {
+        return Stream.concat(CAUGHT.stream(), CAUGHT_WITH_DUPLICATES.stream());
     }
 
     private static long caughtBy(Mutant mutant) {
@@ -107,18 +118,21 @@ class RuleMutationTest {
 
     /** The same seed must pass with every rule. Otherwise the failure has another cause. */
     private static boolean isCaughtBecauseOfIt(String rule, long seed) {
-        boolean isCaught = isCaught(List.of(rule), seed);
+        boolean hasDuplicates =
+                CAUGHT_WITH_DUPLICATES.stream().anyMatch(mutant -> mutant.rule().equals(rule));
+        boolean isCaught = isCaught(List.of(rule), seed, hasDuplicates);
         if (isCaught) {
-            assertThat(isCaught(List.of(), seed))
+            assertThat(isCaught(List.of(), seed, hasDuplicates))
                     .as("seed %d fails with all rules, too", seed)
                     .isFalse();
         }
         return isCaught;
     }
 
-    private static boolean isCaught(List<String> missing, long seed) {
+    private static boolean isCaught(List<String> missing, long seed, boolean hasDuplicates) {
         try {
-            new SimulatedCluster(seed, new Seams(missing), false).run();
+            SimulatedCluster cluster = new SimulatedCluster(seed, new Seams(missing), false);
+            (hasDuplicates ? cluster.withDuplicates(seed) : cluster).run();
             return false;
         } catch (RuntimeException e) {
             return true;

@@ -14,6 +14,13 @@ public final class SeedRun {
         return failure(() -> new SimulatedCluster(seed, new Seams(List.of()), false).run());
     }
 
+    /** Runs {@link SimulatedCluster} with claims and deduplication. @return what failed, or null */
+    public static @Nullable String ofDuplicates(long seed) {
+        return failure(() -> new SimulatedCluster(seed, new Seams(List.of()), false)
+                .withDuplicates(seed)
+                .run());
+    }
+
     /** Runs {@link SimulatedNeighbours}. @return what failed, or null */
     public static @Nullable String ofJournal(long seed) {
         return failure(() -> new SimulatedNeighbours(seed, false).run());

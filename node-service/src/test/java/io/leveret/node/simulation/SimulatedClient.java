@@ -7,6 +7,8 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.Subscription;
+import io.leveret.node.broker.queue.core.Claim;
+import io.leveret.node.broker.queue.core.UnsettledDeliveries;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.OriginCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
@@ -44,6 +46,9 @@ final class SimulatedClient {
     private final Map<Long, SimulatedConsumer.Deliver> unsettled = new LinkedHashMap<>();
     /** Deliveries of earlier leaders. Only a transaction can settle them. */
     private final List<SimulatedConsumer.Deliver> orphans = new ArrayList<>();
+
+    /** The messages that the client has acked, which each claim repeats. */
+    private IdRangeSet ackedIds = new IdRangeSet();
 
     /** A channel that publishes, with its origin for the current incarnation of the queue. */
     private final class Channel implements OriginOutput {
@@ -179,6 +184,7 @@ final class SimulatedClient {
     void incarnation(long now) {
         if (now != incarnation) {
             incarnation = now;
+            ackedIds = new IdRangeSet();
             isSubscribed = false;
             unsettled.clear();
             orphans.clear();
@@ -233,6 +239,9 @@ final class SimulatedClient {
         channel.next += 1 + node.cluster.random.nextInt(2);
         channel.persistent.put(number, isPersistent);
         byte[] properties = node.cluster.limits.properties();
+        if (node.cluster.duplicates != null) {
+            properties = node.cluster.duplicates.withKey(properties);
+        }
         byte[] body = bodyOf(node.cluster, channel.key, number);
         channel.core.publish(number, new Message("x", "q", properties, body, isPersistent), now);
     }
@@ -284,7 +293,8 @@ final class SimulatedClient {
         }
         if (!isSubscribed) {
             subscribe();
-        } else if (delivered > settled) {
+        } else if (delivered > settled
+                && (node.cluster.duplicates == null || !node.cluster.duplicates.isStillWorking())) {
             long to = node.cluster.random.nextInt(3) == 0 ? delivered : settled + 1;
             Subscription.Settlement verdict = switch (node.cluster.random.nextInt(10)) {
                 case 0, 1 -> Subscription.Settlement.REQUEUE;
@@ -299,10 +309,13 @@ final class SimulatedClient {
         if (leader != ReplicaSet.NO_NODE && incarnation != 0) {
             isSubscribed = true;
             session++;
-            orphans.addAll(unsettled.values());
-            unsettled.clear();
-            delivered = 0;
-            settled = 0;
+            Claim claim = node.cluster.duplicates == null ? null : claim();
+            if (claim == null) {
+                orphans.addAll(unsettled.values());
+                unsettled.clear();
+                delivered = 0;
+                settled = 0;
+            }
             node.sendToLeader(
                     leader,
                     incarnation,
@@ -312,8 +325,17 @@ final class SimulatedClient {
                             node.boot * 1_000_000 + session,
                             1 + node.cluster.random.nextInt(3),
                             node.cluster.random.nextInt(8) == 0
-                                    && node.cluster.role != SimulatedCluster.Role.FORECAST));
+                                    && node.cluster.role != SimulatedCluster.Role.FORECAST
+                                    && unsettled.isEmpty(),
+                            claim));
         }
+    }
+
+    private Claim claim() {
+        UnsettledDeliveries held = new UnsettledDeliveries();
+        unsettled.forEach(
+                (number, each) -> held.add(number, each.id().epoch(), each.id().index()));
+        return new Claim(delivered, false, held, ackedIds.copy(), new IdRangeSet());
     }
 
     boolean isSubscribed() {
@@ -335,7 +357,8 @@ final class SimulatedClient {
         }
         for (long number = settled + 1; number <= delivered; number++) {
             SimulatedConsumer.Deliver each = unsettled.get(number);
-            if (each != null) {
+            // The claim to a delivery of an earlier session may have failed.
+            if (each != null && each.session() == node.boot * 1_000_000 + session) {
                 drain.took(each.id());
             }
         }
@@ -353,7 +376,10 @@ final class SimulatedClient {
                 new SimulatedConsumer.Settle(
                         incarnation, epoch, node.boot * 1_000_000 + session, settled + 1, to, verdict));
         for (; settled < to; settled++) {
-            unsettled.remove(settled + 1);
+            SimulatedConsumer.Deliver removed = unsettled.remove(settled + 1);
+            if (removed != null && verdict == Subscription.Settlement.ACK) {
+                ackedIds.add(removed.id());
+            }
         }
     }
 

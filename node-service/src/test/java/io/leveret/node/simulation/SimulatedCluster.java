@@ -133,6 +133,8 @@ final class SimulatedCluster {
     @Nullable
     SimulatedEvictions evictions;
 
+    @Nullable
+    SimulatedDuplicates duplicates;
     /** Whether its clients rest, because the vhost is passive. */
     boolean isPassive;
     /**
@@ -200,6 +202,12 @@ final class SimulatedCluster {
     SimulatedCluster withEvictions(long seed) {
         Random own = new Random(seed * 0x9E3779B97F4A7C15L + 7);
         evictions = own.nextInt(3) == 0 ? null : new SimulatedEvictions(this, own);
+        return this;
+    }
+
+    /** Consumers claim their messages from the next leader, and the queue may deduplicate. */
+    SimulatedCluster withDuplicates(long seed) {
+        duplicates = new SimulatedDuplicates(new Random(seed * 0x9E3779B97F4A7C15L + 8));
         return this;
     }
 
@@ -358,6 +366,9 @@ final class SimulatedCluster {
         for (Promotion each : promotions) {
             coverage.promotions.merge(each.kind(), 1, Integer::sum);
             ledger(each.incarnation()).promoted(each);
+            if (duplicates != null) {
+                duplicates.onPromoted(each, before, command);
+            }
         }
         if (placement != null && placement.leader() != null) {
             checks.ofCommand(placement, promotions, command);
@@ -426,6 +437,9 @@ final class SimulatedCluster {
             faults.plannedMove(node);
         }
         limits.letTimePass(node);
+        if (duplicates != null) {
+            duplicates.letTimePass(node);
+        }
         if (random.nextBoolean() && !node.isCutOff && node.applied < metadata.last()) {
             node.applyNext();
             return;

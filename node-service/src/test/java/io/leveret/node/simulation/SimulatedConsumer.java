@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.runtime.SerialExecutor;
@@ -18,7 +19,13 @@ final class SimulatedConsumer {
     private SimulatedConsumer() {}
 
     /** Sent by the client to the leader. */
-    record Subscribe(long incarnation, long epoch, long session, int prefetch, boolean isNoAck) {}
+    record Subscribe(
+            long incarnation,
+            long epoch,
+            long session,
+            int prefetch,
+            boolean isNoAck,
+            @Nullable Claim claim) {}
 
     /** Sent by the client to the leader. */
     record Settle(long incarnation, long epoch, long session, long from, long to, Subscription.Settlement verdict) {}
@@ -50,10 +57,13 @@ final class SimulatedConsumer {
         }
 
         void begin() {
+            long ready = replica.queue.readyCount();
             subscription = replica.queue.subscribe(
                     this,
                     new SubscriptionOptions(
-                            "c" + client, "t", subscribe.isNoAck(), false, subscribe.prefetch(), false, Map.of()));
+                            "c" + client, "t", subscribe.isNoAck(), false, subscribe.prefetch(), false, Map.of()),
+                    subscribe.claim());
+            replica.node.cluster.coverage.claimed += (int) (ready - replica.queue.readyCount());
         }
 
         int client() {
@@ -82,6 +92,13 @@ final class SimulatedConsumer {
         @Override
         public void onMessageId(long number, long epoch, long index) {
             identified = new MessageId(epoch, index);
+        }
+
+        @Override
+        public void onClaimable(boolean isActive) {
+            if (subscription != null) {
+                subscription.onClaimPrepared();
+            }
         }
 
         @Override

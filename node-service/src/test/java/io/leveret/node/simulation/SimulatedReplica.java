@@ -5,9 +5,13 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.Inheritance;
+import io.leveret.node.broker.queue.core.KeyMemory;
+import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
@@ -62,11 +66,13 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     LeaderDriver served;
 
     long hello;
+    boolean isAwaitingClaims;
     ReplicaSet placement;
     /** The real journal, if the node has one. */
     SharedJournal.@Nullable Stream journal;
 
     private final SuccessorSelector successorSelector = new SuccessorSelector(this);
+    private long incompleteEpoch;
     private int appended;
     private final int recovered;
     private final Map<MirrorSession, List<ReplicaRecord.Event>> outgoing = new LinkedHashMap<>();
@@ -111,7 +117,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             mirror = null;
         }
         node.cluster.trace(() -> "node " + node.number + " leads " + next.epoch() + ": " + Seams.describe(state));
-        IdRangeSet delivered = Handover.of(state, next).delivered();
+        SimulatedDuplicates duplicates = node.cluster.duplicates;
+        incompleteEpoch = duplicates == null ? next.lossyEpoch() : duplicates.incompleteEpoch(next);
+        Inheritance inheritance = Handover.of(state, next).toInheritance(state, incompleteEpoch);
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
         core.setReplicatedCheck(() -> node.cluster.role == SimulatedCluster.Role.SITE);
@@ -120,7 +128,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         }
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
         queue = new QueueLeader(
-                new QueueLeader.Dependencies(
+                new LeaderDependencies(
                         node.executor,
                         node.executor,
                         state.queue(),
@@ -130,12 +138,27 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                         node.cluster.deadLetters == null
                                 ? DeadLetterSink.NONE
                                 : node.cluster.deadLetters.sink(this, next.epoch()),
-                        state.end(),
-                        delivered,
+                        new KeyMemory(Long.MAX_VALUE),
+                        inheritance,
                         this),
                 node.cluster.queueSettings);
         served = new LeaderDriver(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
-        served.start(false);
+        served.start(false, duplicates == null ? DuplicateSettings.NONE : duplicates.settings);
+        isAwaitingClaims = queue.beginClaimWait();
+        if (isAwaitingClaims) {
+            endClaimWaitLater(queue, 3);
+        }
+    }
+
+    private void endClaimWaitLater(QueueLeader waiting, int delays) {
+        node.later(this, () -> {
+            if (delays > 0) {
+                endClaimWaitLater(waiting, delays - 1);
+            } else if (waiting == queue) {
+                isAwaitingClaims = false;
+                waiting.endClaimWait();
+            }
+        });
     }
 
     private VhostReplicationState replication() {
@@ -167,6 +190,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         }
         MessageId id = core.append(event);
         node.cluster.trace(() -> "   " + node.number + " appends " + id + " " + event);
+        if (node.cluster.duplicates != null) {
+            node.cluster.duplicates.onAppended(this, id, event);
+        }
         if (event instanceof QueueEvent.Purged purged) {
             node.cluster.ledger(stream.incarnation()).purged(id, purged.ids());
         } else {
@@ -191,7 +217,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (core != null) {
             served.endOfBatch();
             if (node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce) {
-                queue.onCommitted(state.end(), state.end());
+                queue.onCommitted(state.end(), state.end(), state.end());
             }
             if (served.plannedMove().isInProgress()) {
                 successorSelector.advance(served.plannedMove(), node.cluster.now());
@@ -371,6 +397,21 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         checkNotPassive("accepts");
         return queue.publish(message, publishId, floor, isResent);
+    }
+
+    @Override
+    public boolean deduplicate(Message message) {
+        MessageId original = queue.findOriginal(message);
+        if (original != null) {
+            node.cluster.coverage.deduplicated++;
+            node.cluster.ledger(stream.incarnation()).deduplicated(message, original, placement.epoch());
+        }
+        return original != null;
+    }
+
+    @Override
+    public long incompleteEpoch() {
+        return incompleteEpoch;
     }
 
     private void checkNotPassive(String act) {

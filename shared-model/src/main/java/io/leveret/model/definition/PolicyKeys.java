@@ -16,6 +16,16 @@ public final class PolicyKeys {
     public static final String HA_MIN_IN_SYNC = "ha-min-in-sync";
     /** If false, {@code ha-mode: exactly} does not create a replacement mirror when a replica's node goes down. */
     public static final String HA_REPLACE_LOST = "ha-replace-lost";
+    /** If true, consumers keep their unacked messages when the leader fails. */
+    public static final String HA_KEEP_UNACKED = "ha-keep-unacked";
+
+    // The deduplication keys have the same names as the queue arguments, as in RabbitMQ's deduplication plugin.
+    public static final String MESSAGE_DEDUPLICATION = "x-message-deduplication";
+    public static final String DEDUPLICATION_HEADER = "x-deduplication-header";
+    public static final String CACHE_SIZE = "x-cache-size";
+    public static final String CACHE_TTL = "x-cache-ttl";
+    /** The largest {@link #CACHE_SIZE}. */
+    public static final int MAX_CACHE_SIZE = 1_000_000;
 
     public static final String MESSAGE_TTL = "message-ttl";
     public static final String EXPIRES = "expires";

@@ -247,6 +247,14 @@ public final class PolicyValidation {
         put(checks, PolicyKeys.STREAM_FILTER_SIZE_BYTES, intAtLeast(0), " is not a valid filter size");
         put(checks, PolicyKeys.CONSUMER_TIMEOUT, intAtLeast(0), " is not a valid consumer timeout");
         put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, intAtLeast(1), " is not a valid cluster size");
+        put(checks, PolicyKeys.MESSAGE_DEDUPLICATION, Boolean.class::isInstance, " is not true or false");
+        put(checks, PolicyKeys.DEDUPLICATION_HEADER, isName(), " is not a valid header name");
+        put(checks, PolicyKeys.CACHE_TTL, intAtLeast(1), " is not a valid cache TTL");
+        put(
+                checks,
+                PolicyKeys.CACHE_SIZE,
+                intAtLeast(1).and(value -> ((Number) value).longValue() <= PolicyKeys.MAX_CACHE_SIZE),
+                " is not a cache size from 1 to " + PolicyKeys.MAX_CACHE_SIZE);
         put(checks, PolicyKeys.TARGET_GROUP_SIZE, intAtLeast(0), " is not a valid target group size");
         addRabbitMq4Checks(checks);
         return checks;
@@ -282,6 +290,9 @@ public final class PolicyValidation {
                 Map.entry(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN, promotionCheck(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN)),
                 Map.entry(PolicyKeys.HA_PROMOTE_ON_FAILURE, promotionCheck(PolicyKeys.HA_PROMOTE_ON_FAILURE)),
                 Map.entry(PolicyKeys.HA_MIN_IN_SYNC, positiveIntegerCheck(PolicyKeys.HA_MIN_IN_SYNC)),
+                Map.entry(
+                        PolicyKeys.HA_KEEP_UNACKED,
+                        expectWithPrefix(Boolean.class::isInstance, "ha-keep-unacked must be true or false, got ")),
                 Map.entry(
                         PolicyKeys.HA_REPLACE_LOST,
                         expectWithPrefix(Boolean.class::isInstance, "ha-replace-lost must be true or false, got ")));

@@ -39,7 +39,8 @@ public enum QueueType {
             ApplyTo::coversQuorumQueues,
             Set.of(),
             Rule.REPLICATES_BY_MAJORITY,
-            Rule.COUNTS_DELIVERIES),
+            Rule.COUNTS_DELIVERIES,
+            Rule.KEEPS_UNACKED),
 
     /** The internal queue of a delayed-message exchange. It is stored and listed as a quorum queue. */
     DELAY(
@@ -67,6 +68,7 @@ public enum QueueType {
     private enum Rule {
         REPLICATES_BY_MAJORITY,
         COUNTS_DELIVERIES,
+        KEEPS_UNACKED,
         HOLDS_UNTIL_DUE,
         IGNORES_POLICIES
     }
@@ -155,6 +157,11 @@ public enum QueueType {
     /** Whether requeues are counted, so that a delivery limit applies. */
     public boolean countsDeliveries() {
         return rules.contains(Rule.COUNTS_DELIVERIES);
+    }
+
+    /** Whether consumers keep their unacked messages when the leader fails, even without {@code ha-keep-unacked}. */
+    public boolean keepsUnacked() {
+        return rules.contains(Rule.KEEPS_UNACKED);
     }
 
     /** Whether each message leaves the queue when its own delay has elapsed, rather than in FIFO order. */

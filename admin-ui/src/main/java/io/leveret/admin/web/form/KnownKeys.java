@@ -14,6 +14,8 @@ public final class KnownKeys {
             PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT,
             PolicyKeys.DELAYED_RETRY_MIN,
             PolicyKeys.DELAYED_RETRY_MAX,
+            PolicyKeys.CACHE_SIZE,
+            PolicyKeys.CACHE_TTL,
             PolicyKeys.QUEUE_VERSION,
             PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
             PolicyKeys.STREAM_FILTER_SIZE_BYTES,
@@ -27,7 +29,8 @@ public final class KnownKeys {
         return switch (key) {
             case PolicyKeys.HA_PARAMS ->
                 haMode.equals("nodes") ? Type.LIST : haMode.equals("exactly") ? Type.NUMBER : Type.STRING;
-            case PolicyKeys.HA_REPLACE_LOST -> Type.BOOLEAN;
+            case PolicyKeys.HA_REPLACE_LOST, PolicyKeys.HA_KEEP_UNACKED, PolicyKeys.MESSAGE_DEDUPLICATION ->
+                Type.BOOLEAN;
             default -> NUMERIC_KEYS.contains(key) || PolicyKeys.LIMITS.contains(key) ? Type.NUMBER : Type.STRING;
         };
     }
@@ -35,8 +38,9 @@ public final class KnownKeys {
     /** Returns the type of an argument, or String if the argument is unknown. */
     static Type argumentType(String key) {
         return switch (key) {
-            case "x-max-priority", "x-quorum-initial-group-size" -> Type.NUMBER;
-            case "x-single-active-consumer" -> Type.BOOLEAN;
+            case "x-max-priority", "x-quorum-initial-group-size", PolicyKeys.CACHE_SIZE, PolicyKeys.CACHE_TTL ->
+                Type.NUMBER;
+            case "x-single-active-consumer", PolicyKeys.MESSAGE_DEDUPLICATION -> Type.BOOLEAN;
             default ->
                 key.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)
                         ? policyKeyType(key.substring(PolicyPrecedence.ARGUMENT_PREFIX.length()), "")

@@ -24,6 +24,11 @@ public interface Publisher {
         return false;
     }
 
+    /** Whether the publishes move existing messages, which a queue must accept even if it knows their keys. */
+    default boolean bypassesDeduplication() {
+        return false;
+    }
+
     /** Called every second while this publisher has pending publishes to a queue without a responsive leader. */
     default void onQueueStalled() {}
 

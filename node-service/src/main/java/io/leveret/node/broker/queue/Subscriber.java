@@ -24,6 +24,15 @@ public interface Subscriber {
     /** Reports the message id of a delivery. The delivery itself may arrive before or after this call. */
     default void onMessageId(long number, long epoch, long index) {}
 
+    /**
+     * Called when the next leader would accept a claim to the unsettled deliveries, and again when the leader is about
+     * to move or {@code isActive} changes. That is false while another consumer is the single active one.
+     */
+    default void onClaimable(boolean isActive) {}
+
+    /** Called on request, when the earlier acks and rejections are on disk on all in-sync replicas. */
+    default void onSettlementsDurable() {}
+
     /** Called when the queue has cancelled the subscription. No further deliveries follow. */
     void onCancelled(CancelReason reason);
 

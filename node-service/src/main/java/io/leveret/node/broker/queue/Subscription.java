@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 /** A consumer's handle for settling, pausing and cancelling deliveries. Called on the subscriber's executor. */
 public interface Subscription {
     /**
-     * Settles the delivery numbers from..to (inclusive). Numbers that are already settled, or were delivered by an
+     * Settles the delivery numbers from..to (inclusive). Numbers that are already settled, or that were lost with an
      * earlier leader, are ignored: those messages have been removed or will be redelivered.
      */
     void settle(long from, long to, Settlement settlement);

@@ -44,6 +44,8 @@ public final class ConfirmAggregator implements Publisher {
 
     private boolean isSending;
     private boolean isClosing;
+    /** Set by the first publish. All publishes of an aggregator have the same {@link PublishSource}. */
+    private boolean bypassesDeduplication;
 
     ConfirmAggregator(
             SerialExecutor executor, MessagePool pool, boolean isResentByOthers, @Nullable DeadLetterSource source) {
@@ -132,6 +134,7 @@ public final class ConfirmAggregator implements Publisher {
 
     private void send(PendingPublish next) {
         Outcome outcome = next.outcome;
+        bypassesDeduplication = source == null && !next.path.isDeduplicated(); // dead letters are never checked
         if (next.routed.destinationCount() > 1) {
             outcome.charge = memory().charge(0, next.routed, true, next.routed.isStalled());
         }
@@ -225,6 +228,11 @@ public final class ConfirmAggregator implements Publisher {
     @Override
     public SerialExecutor executor() {
         return executor;
+    }
+
+    @Override
+    public boolean bypassesDeduplication() {
+        return bypassesDeduplication;
     }
 
     @Override

@@ -133,6 +133,10 @@ public final class PublishPath {
         return DefinitionSubmitter.whenCurrent(router.definitions());
     }
 
+    boolean isDeduplicated() {
+        return source.has(Rule.DEDUPLICATION);
+    }
+
     public boolean isInBatch() {
         return allowedExchange != null;
     }

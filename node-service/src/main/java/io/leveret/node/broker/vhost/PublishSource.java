@@ -1,6 +1,7 @@
 package io.leveret.node.broker.vhost;
 
 import static io.leveret.node.broker.vhost.PublishSource.Rule.ALARMS;
+import static io.leveret.node.broker.vhost.PublishSource.Rule.DEDUPLICATION;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.INTERNAL_EXCHANGES;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.LEASE;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.PERMISSIONS;
@@ -19,9 +20,9 @@ public enum PublishSource {
     /** The HTTP API. Blocked by alarms, unlike in RabbitMQ, so that scripts cannot fill the disk. */
     HTTP(Rule.values()),
     /** A shovel or federation link. The source broker has already checked the size and properties. */
-    BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
+    BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, DEDUPLICATION, TRACING, STATISTICS),
     /** A shovel from another cluster's standby queue. Bypasses the local standby queue, to avoid a loop. */
-    STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
+    STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, DEDUPLICATION, TRACING, STATISTICS),
     /** A migrating or federated queue. Its messages keep their exchange and routing key, but bypass local exchanges. */
     QUEUE_LINK(LEASE, PERMISSIONS, ALARMS, TRACING),
     /** A move of messages between queues of the vhost. The caller checks the user's permissions for each batch. */
@@ -56,6 +57,8 @@ public enum PublishSource {
         STANDBY_COPY,
         /** Messages for a direct reply-to address are delivered to its channel. */
         REPLIES,
+        /** A queue that deduplicates drops the message if it already has its key. */
+        DEDUPLICATION,
         /** The firehose traces the message. */
         TRACING,
         /** The message is counted in the publish statistics of its exchange and of the node. */

@@ -38,6 +38,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     private final UnackedDeliveries<DeliverySession> unacked = new UnackedDeliveries<>();
     private final ConsumerTable consumers;
     private final Map<GetKey, GetSession> gets = new HashMap<>();
+    /** The sessions that have received acks in the current or the last such event loop batch. */
+    private final List<DeliverySession> ackedSessions = new ArrayList<>(0);
+
     private final DirectReplies replies;
     /** Enforces the channel-wide prefetch, which applies to consumers but not to basic.get. */
     private final ChannelPrefetch channelPrefetch;
@@ -248,6 +251,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                 session.counts.getsNoAck++;
             } else {
                 session.counts.gets++;
+                session.unsettledCount++;
             }
             session.counts.redelivered += delivery.isRedelivered() ? 1 : 0;
             Message message = delivery.message();
@@ -279,6 +283,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         } else {
             tag = unacked.add(session, number);
             session.counts.delivered++;
+            session.unsettledCount++;
         }
         session.counts.redelivered += isRedelivered ? 1 : 0;
         trace(session, message, isRedelivered);
@@ -386,8 +391,32 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
         if (settlement == Settlement.ACK) {
             session.counts.acked += to - from + 1;
+            if (!session.isFlushScheduled()) {
+                forgetFlushedSessions();
+                ackedSessions.add(session);
+            }
         }
         session.settle(from, to, settlement);
+        session.unsettledCount -= to - from + 1;
+        if (session instanceof ConsumerSession consumer) {
+            consumer.closeIfFinished();
+        }
+    }
+
+    /** Sends the coalesced acks for these queues, so that a publish does not find the key of an acked message. */
+    void flushAcks(List<QueueHandle> queues) {
+        forgetFlushedSessions();
+        for (int i = 0; i < ackedSessions.size(); i++) {
+            if (queues.contains(ackedSessions.get(i).queue())) {
+                ackedSessions.get(i).flushAcks();
+            }
+        }
+    }
+
+    private void forgetFlushedSessions() {
+        if (!ackedSessions.isEmpty() && !ackedSessions.get(0).isFlushScheduled()) {
+            ackedSessions.clear();
+        }
     }
 
     /** Requeues all unsettled deliveries. */

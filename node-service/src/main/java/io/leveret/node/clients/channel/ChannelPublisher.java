@@ -41,6 +41,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelCounters counters;
+    private final ChannelConsumers consumers;
     private final DirectReplies replies;
     private final PublishPath publishPath;
     private final PublisherConfirms confirms;
@@ -92,11 +93,12 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     ChannelPublisher(
-            ChannelContext channel, ConnectionContext context, ChannelCounters counters, DirectReplies replies) {
+            ChannelContext channel, ConnectionContext context, ChannelCounters counters, ChannelConsumers consumers) {
         this.channel = channel;
         this.context = context;
         this.counters = counters;
-        this.replies = replies;
+        this.consumers = consumers;
+        this.replies = consumers.replies();
         this.confirmSink = channel::confirm;
         this.publishPath = context.vhost()
                 .publishPath(
@@ -246,6 +248,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      */
     @Nullable
     CompletionStage<Void> enqueue(IncomingPublish publish, RoutedMessage routed) {
+        consumers.flushAcks(routed.queues());
         long copyCost = PublishMemory.copyCost(routed);
         boolean needsReservation = copyCost > MAX_UNRESERVED_COPY_BYTES;
         CompletableFuture<Void> reserved =

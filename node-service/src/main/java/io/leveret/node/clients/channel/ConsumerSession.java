@@ -223,6 +223,14 @@ final class ConsumerSession extends DeliverySession {
         isCancelled = true;
         publishDeletedEvent();
         cancelAtQueue();
+        closeIfFinished();
+    }
+
+    /** Releases a cancelled consumer's subscription once the client has settled its last delivery. */
+    void closeIfFinished() {
+        if (isCancelled && unsettledCount == 0) {
+            close();
+        }
     }
 
     /** Cancels the subscription. In-flight deliveries still go to the client. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class DeliverySession extends UnackedDeliveries.Source implements Subscriber {
     final DeliveryCounts counts;
+    /** The number of deliveries that the client has not settled, or whose transaction is not committed. */
+    long unsettledCount;
 
     private final SerialExecutor executor;
     private final BooleanSupplier isTransactional;
@@ -56,6 +58,11 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
 
     final @Nullable Subscription subscription() {
         return subscription;
+    }
+
+    /** Whether acks have arrived in the current event loop batch. */
+    final boolean isFlushScheduled() {
+        return isFlushScheduled;
     }
 
     final boolean isClosed() {

@@ -37,7 +37,7 @@ public final class OpenChannel {
                 .requestChannel(context.login().user(), context.vhost().name(), context.executor());
         counters = new ChannelCounters(registry.totals());
         consumers = new ChannelConsumers(channel, context, counters);
-        publisher = new ChannelPublisher(channel, context, counters, consumers.replies());
+        publisher = new ChannelPublisher(channel, context, counters, consumers);
         transaction = new ChannelTransaction(channel, context, publisher, consumers);
         queues = new ChannelQueues(channel, context, publisher, isConnectionClosed);
         registry.onChannelOpened();

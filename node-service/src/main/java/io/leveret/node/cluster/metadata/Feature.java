@@ -61,7 +61,13 @@ public enum Feature {
     LOCAL_SHOVELS("Accept shovels with the protocol local or a consumer name"),
 
     /** An older node cannot apply {@link ClusterCommand.ChangeMember}, or read a resized quorum queue in a snapshot. */
-    QUORUM_MEMBERS("Add and remove the members of a quorum queue");
+    QUORUM_MEMBERS("Add and remove the members of a quorum queue"),
+
+    /** An older node cannot decode claims, reservations and delivery counts. */
+    CONSUMER_CLAIMS("Let consumers keep their unacked messages when a queue's leader changes"),
+
+    /** An older node cannot decode a publish that has a deduplication key. */
+    MESSAGE_DEDUPLICATION("Drop publishes whose key a queue has already accepted");
 
     private final String description;
 

@@ -61,6 +61,10 @@ final class ClusterQueue implements QueueHandle {
         return usage;
     }
 
+    boolean haveResubscribed(long epoch) {
+        return route.leader().epoch() >= epoch && subscriptions.haveResubscribed(epoch);
+    }
+
     boolean hasLocalClients() {
         return !publishers.isEmpty() || !subscriptions.isEmpty();
     }

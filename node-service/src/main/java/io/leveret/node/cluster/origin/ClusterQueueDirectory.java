@@ -58,12 +58,13 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         PeerTransport transport = deps.transport();
         this.context = new OriginContext(store, deps.replicas(), transport, deps.clock(), deps.publishDeadlineNanos());
         this.remoteService = new RemoteQueueService(context, this::dispatchToLocalOrigin);
-        this.queries = new LeaderQueryClient(context, deps.executor(), this::usage);
+        this.queries = new LeaderQueryClient(context, deps.executor(), this::usage, this::haveResubscribed);
         transport.addListener(new LinkListener());
         transport.register(PeerServiceId.QUEUE_CLIENTS, remoteService);
         transport.addListener(remoteService);
         deps.replicas().setOriginSink(this::dispatchToOrigin);
         deps.replicas().setUsageSource(queries.usageQueries());
+        deps.replicas().setClaimSource(queries.claimQueries());
         store.addEarlyListener(this::addNewQueues);
         store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();
@@ -112,6 +113,11 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     private @Nullable LocalUsage usage(long incarnation) {
         ClusterQueue queue = byIncarnation.get(incarnation);
         return queue == null ? null : queue.usage();
+    }
+
+    private boolean haveResubscribed(long incarnation, long epoch) {
+        ClusterQueue queue = byIncarnation.get(incarnation);
+        return queue == null || queue.haveResubscribed(epoch);
     }
 
     /** Whether any local publisher or consumer uses a queue led by one of the given nodes. Scans every queue. */

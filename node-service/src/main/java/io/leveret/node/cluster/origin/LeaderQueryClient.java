@@ -36,13 +36,23 @@ final class LeaderQueryClient {
     private final PeerRequests requests;
     private final SerialExecutor executor;
     private final UsageQueries usageQueries;
+    private final ClaimQueries claimQueries;
 
-    LeaderQueryClient(OriginContext context, SerialExecutor executor, LongFunction<@Nullable LocalUsage> localUsage) {
+    LeaderQueryClient(
+            OriginContext context,
+            SerialExecutor executor,
+            LongFunction<@Nullable LocalUsage> localUsage,
+            ClaimQueries.LocalSubscriptions subscriptions) {
         this.context = context;
         this.executor = executor;
         this.requests =
                 PeerRequests.register(context.transport, PeerServiceId.QUEUE_QUESTIONS, executor, this::handleRequest);
         this.usageQueries = new UsageQueries(context, executor, requests, localUsage);
+        this.claimQueries = new ClaimQueries(context, executor, requests, subscriptions);
+    }
+
+    ClaimQueries claimQueries() {
+        return claimQueries;
     }
 
     /** Returns the component that queries all nodes for a queue's usage. It shares this client's peer service. */
@@ -157,6 +167,8 @@ final class LeaderQueryClient {
         byte typeCode = payload.get();
         if (typeCode == UsageQueries.TYPE_CODE) {
             return CompletableFuture.completedFuture(usageQueries.respond(payload));
+        } else if (typeCode == ClaimQueries.TYPE_CODE) {
+            return CompletableFuture.completedFuture(claimQueries.respond(payload));
         }
         LeaderQuery<?> query = LeaderQuery.of(typeCode);
         return executeAndEncode(payload.getLong(), payload.getLong(), query);

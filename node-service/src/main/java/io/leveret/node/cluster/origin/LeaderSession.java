@@ -1,15 +1,24 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.core.Claim;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription's session with one leader of its queue. It ends when the leadership, the link to the leader or the
- * subscription ends. Deliveries are numbered from 1 within a session. Methods are called on the subscriber's executor
- * and never block. The leader responds through {@link LeaderSessionListener}.
+ * subscription ends. Deliveries are numbered from 1, or from the last number of its {@link Claim}. Methods are called
+ * on the subscriber's executor and never block.
+ * The leader responds through {@link LeaderSessionListener}.
  */
 interface LeaderSession {
     /** Requests that the leader open the session. The listener is notified of success, refusal or a wrong leader. */
-    void open();
+    void open(@Nullable Claim claim);
+
+    /** Responds to {@link LeaderSessionListener#onClaimable}, once the message ids have arrived. */
+    void onClaimPrepared();
+
+    /** Requests one call of {@link LeaderSessionListener#onSettlementsDurable}. */
+    void requestSettlementReport();
 
     /**
      * Requests the message ids of deliveries. The leader first sends the ids of all unsettled deliveries, ending with
@@ -36,6 +45,9 @@ interface LeaderSession {
 
     /** Closes the session. The leader requeues unsettled deliveries. */
     void close();
+
+    /** Closes the session with a leader that has been replaced, which must not count its deliveries as requeued. */
+    void abort();
 
     /** Notifies the leader that the consumer is about to be closed only because its node lost the Raft majority. */
     void reportInterruption();

@@ -21,6 +21,12 @@ interface LeaderSessionListener {
     /** Reports the message id of a delivery. Delivery number 0 marks the end of the ids of earlier deliveries. */
     void onMessageId(LeaderSession session, long number, long epoch, long index);
 
+    /** See {@link io.leveret.node.broker.queue.Subscriber#onClaimable}. */
+    void onClaimable(LeaderSession session, boolean isActive);
+
+    /** Called when the settlements before {@link LeaderSession#requestSettlementReport} are replicated. */
+    void onSettlementsDurable(LeaderSession session);
+
     void onCancelled(LeaderSession session, CancelReason reason);
 
     /** Called when a get completes. {@code remaining} is the number of messages left, or -1 if the queue was empty. */

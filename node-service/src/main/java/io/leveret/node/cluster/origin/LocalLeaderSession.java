@@ -5,6 +5,7 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
+import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.replication.Leadership;
 import io.leveret.node.cluster.replication.LocalReplica;
@@ -64,7 +65,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
-    public void open() {
+    public void open(@Nullable Claim claim) {
         runOnLeader(() -> {
             Leadership leadership = replica.leadership(epoch);
             if (leadership == null) {
@@ -72,11 +73,30 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
                 return;
             }
             try {
-                subscription = leadership.queue().subscribe(this, options);
+                subscription = leadership.queue().subscribe(this, options, claim);
                 runOnOrigin(() -> listener.onOpened(this));
             } catch (SubscriptionRefusedException e) {
                 String reason = String.valueOf(e.getMessage());
                 runOnOrigin(() -> listener.onRefused(this, reason));
+            }
+        });
+    }
+
+    @Override
+    public void onClaimPrepared() {
+        runInBatch(LeaderSubscription::onClaimPrepared);
+    }
+
+    @Override
+    public void requestSettlementReport() {
+        runInBatch(LeaderSubscription::requestSettlementReport);
+    }
+
+    private void runInBatch(Consumer<LeaderSubscription> request) {
+        withSubscription(target -> {
+            Leadership leadership = replica.leadership(epoch);
+            if (leadership != null) {
+                leadership.runInBatch(() -> request.accept(target));
             }
         });
     }
@@ -146,6 +166,11 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
+    public void abort() {
+        withSubscription(LeaderSubscription::abort);
+    }
+
+    @Override
     public void reportInterruption() {
         runOnLeader(() -> {
             Leadership leadership = replica.leadership(epoch);
@@ -192,6 +217,16 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
                 throw e;
             });
         }
+    }
+
+    @Override
+    public void onClaimable(boolean isActive) {
+        listener.onClaimable(this, isActive);
+    }
+
+    @Override
+    public void onSettlementsDurable() {
+        listener.onSettlementsDurable(this);
     }
 
     @Override

@@ -8,16 +8,18 @@ import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
-import io.leveret.node.broker.queue.core.UnsettledDeliveries;
+import io.leveret.node.broker.queue.core.Claim;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription on its client's node. It survives leader changes, and has one {@link LeaderSession} per leader. Each
- * session numbers its deliveries from 1, while the subscriber sees a single sequence across all sessions. Deliveries
- * from an earlier session can no longer be settled. The single sequence identifies such stale acks without an epoch.
+ * A subscription on its client's node. It survives leader changes, and has one {@link LeaderSession} per leader. The
+ * subscriber sees a single sequence of delivery numbers across all sessions. Deliveries from an earlier session can be
+ * settled only if the new leader has accepted a {@link Claim} to them. A session without a claim numbers its deliveries
+ * from 1.
  *
  * <pre>
  * WAITING ──leader known──► OPENING ──opened──► OPEN
@@ -64,13 +66,16 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private State state = State.WAITING;
     private @Nullable LeaderSession session;
     private long sessionEpoch;
-    /** Number of deliveries that the subscriber received in earlier sessions. */
+    /** What is added to the session's delivery numbers to get the subscriber's. */
     private long deliveryOffset;
 
     /** Number of deliveries received across all sessions. */
     private long lastDeliveryNumber;
 
     private long lastRequestId;
+    /** Whether the subscriber has the message of the oldest pending get, whose completion follows separately. */
+    private boolean isGetDelivered;
+
     private int maxUnsettled;
     private boolean isPaused;
     private boolean isCancelled;
@@ -79,10 +84,15 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private volatile long openedEpoch;
 
     private boolean isBackpressured;
-    /** Message ids of unsettled deliveries, keyed by the subscriber's delivery number. Includes earlier sessions. */
-    private @Nullable UnsettledDeliveries messageIds;
+    /** Null until message ids are needed. Uses the subscriber's delivery numbers, and includes earlier sessions. */
+    private @Nullable DeliveryTracker tracker;
 
-    private long lastNumberWithId;
+    /** Whether the leader has offered claims, and waits to hear that the message ids have arrived. */
+    private boolean isPreparingClaim;
+
+    /** Whether the subscriber has closed the subscription, which ends once its acks are replicated. */
+    private boolean isClosing;
+
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
     /** @param sequence creation order among this node's subscriptions to the queue, starting at 1 */
@@ -106,8 +116,12 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return subscriber;
     }
 
+    /** Returns the options for a new session. A cancelled consumer must get no further deliveries. */
     SubscriptionOptions options() {
-        return options;
+        return isCancelled
+                ? new SubscriptionOptions(
+                        options.consumerId(), options.consumerTag(), options.isNoAck(), false, 0, true, Map.of())
+                : options;
     }
 
     CompletableFuture<Subscription> openFuture() {
@@ -138,7 +152,9 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         state = State.OPENING;
         session = newSession;
         sessionEpoch = epoch;
-        newSession.open();
+        Claim claim = tracker == null ? null : tracker.claim(lastDeliveryNumber);
+        deliveryOffset = claim == null ? lastDeliveryNumber : 0;
+        newSession.open(claim);
     }
 
     /** Called when a session's link closes. */
@@ -158,14 +174,25 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
         boolean wasOpen = state == State.OPEN;
         session = null;
-        deliveryOffset = lastDeliveryNumber;
         isBackpressured = false;
+        isPreparingClaim = false;
+        if (tracker != null) {
+            tracker.onSessionEnded(lastDeliveryNumber);
+        }
         idRequest.complete(null); // only the old leader could have supplied the missing ids
         state = State.WAITING;
-        if (isReplaced) {
+        if (isReplaced && tracker != null && tracker.isClaimable()) {
+            oldSession.abort();
+        } else if (isReplaced) {
             oldSession.close();
         }
-        if (isCancelled) {
+        if (isGetDelivered) {
+            // Repeating the get would replace a message that the subscriber already holds.
+            completeGet(0);
+        }
+        if (state == State.ENDED) {
+            return;
+        } else if (isCancelled && !hasClaimedMessages()) {
             end();
         } else if (wasOpen && cancelOnFailover) {
             end();
@@ -173,6 +200,10 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         } else if (!pendingGets.isEmpty()) {
             owner.awaitLeader(this);
         }
+    }
+
+    private boolean hasClaimedMessages() {
+        return tracker != null && tracker.hasClaimedMessages();
     }
 
     /** Fails the requests that are waiting for a leader, because none will be available in time. */
@@ -264,6 +295,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
         pendingGets.forEach(get -> source.get(get.requestId()));
         openFuture.complete(this);
+        requestReportIfDue();
     }
 
     @Override
@@ -296,9 +328,10 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         lastDeliveryNumber = deliveryOffset + number;
         if (isCancelled && !options.isNoAck()) {
             // The leader has already requeued this delivery.
-            removeMessageIds(lastDeliveryNumber, lastDeliveryNumber);
+            track(lastDeliveryNumber, lastDeliveryNumber, Settlement.REQUEUE);
             return;
         }
+        isGetDelivered = !pendingGets.isEmpty();
         subscriber.deliver(lastDeliveryNumber, message, isRedelivered);
         if (source.isRemote() && !isBackpressured && !subscriber.isWritable()) {
             isBackpressured = true;
@@ -311,16 +344,49 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         if (source != session) {
             return;
         }
-        if (number == 0) {
-            idRequest.complete(null);
-        } else if (deliveryOffset + number > lastNumberWithId) {
-            UnsettledDeliveries currentIds = messageIds;
-            if (currentIds == null) {
-                currentIds = new UnsettledDeliveries();
-                messageIds = currentIds;
+        if (number != 0) {
+            tracker().onMessageId(deliveryOffset + number, epoch, index);
+            return;
+        }
+        tracker().onIdsReceived();
+        if (isPreparingClaim) {
+            isPreparingClaim = false;
+            source.onClaimPrepared();
+        }
+        idRequest.complete(null);
+    }
+
+    private DeliveryTracker tracker() {
+        if (tracker == null) {
+            tracker = new DeliveryTracker();
+        }
+        return tracker;
+    }
+
+    @Override
+    public void onClaimable(LeaderSession source, boolean isActive) {
+        if (source == session && !cancelOnFailover) {
+            tracker().onClaimable(isActive);
+            isPreparingClaim = true;
+            requestMessageIds();
+        }
+    }
+
+    @Override
+    public void onSettlementsDurable(LeaderSession source) {
+        if (source == session) {
+            tracker().onSettlementsDurable();
+            if (isClosing && !tracker().hasRetained()) {
+                end();
+            } else {
+                requestReportIfDue();
             }
-            lastNumberWithId = deliveryOffset + number;
-            currentIds.add(lastNumberWithId, epoch, index);
+        }
+    }
+
+    private void requestReportIfDue() {
+        if (tracker != null && session != null && state == State.OPEN && tracker.tryStartReport(isClosing)) {
+            session.requestSettlementReport();
         }
     }
 
@@ -328,6 +394,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     public CompletionStage<Void> requestMessageIds() {
         if (session != null && idRequest.isDone()) {
             idRequest = new CompletableFuture<>();
+            tracker().onIdsRequested();
             if (state == State.OPEN) {
                 session.requestMessageIds();
             }
@@ -337,12 +404,12 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     @Override
     public int collectMessageIds(long from, long to, IdRangeSetBuilder builder) {
-        return messageIds == null ? 0 : messageIds.collectIds(from, to, builder);
+        return tracker == null ? 0 : tracker.collectIds(from, to, builder);
     }
 
-    private void removeMessageIds(long from, long to) {
-        if (messageIds != null) {
-            messageIds.settle(from, to);
+    private void track(long from, long to, Settlement settlement) {
+        if (tracker != null) {
+            tracker.settle(from, to, settlement);
         }
     }
 
@@ -362,8 +429,15 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
         QueuedGet pendingGet = pendingGets.peek();
         if (pendingGet != null && pendingGet.requestId() == requestId) {
-            pendingGets.remove();
-            pendingGet.result().complete(remaining);
+            completeGet(remaining);
+        }
+    }
+
+    private void completeGet(long remaining) {
+        isGetDelivered = false;
+        QueuedGet completed = pendingGets.poll();
+        if (completed != null) {
+            completed.result().complete(remaining);
         }
     }
 
@@ -385,16 +459,17 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     @Override
     public void settle(long from, long to, Settlement settlement) {
         subscriber.executor().assertInExecutor();
-        removeMessageIds(from, to);
+        track(from, to, settlement);
         long first = Math.max(from, deliveryOffset + 1);
         if (session != null && first <= to) {
             session.settle(first - deliveryOffset, to - deliveryOffset, settlement);
         }
+        requestReportIfDue();
     }
 
     @Override
     public void returnUndelivered(long number) {
-        removeMessageIds(number, number);
+        track(number, number, Settlement.REQUEUE);
         if (session != null && number > deliveryOffset) {
             session.returnUndelivered(number - deliveryOffset);
         }
@@ -431,16 +506,24 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         isCancelled = true;
         if (session != null) {
             session.cancel(lastDeliveryNumber - deliveryOffset);
-        } else {
+        } else if (!hasClaimedMessages()) {
             end();
         }
     }
 
     @Override
     public void close() {
-        if (state != State.ENDED) {
+        if (state == State.ENDED || isClosing) {
+            return;
+        }
+        if (tracker == null || !tracker.hasRetained()) {
             isCancelled = true;
             end();
+        } else {
+            // The leader may be lost before it has replicated the last acks, which the next one then needs.
+            isClosing = true;
+            cancel();
+            settle(1, lastDeliveryNumber, Settlement.REQUEUE);
         }
     }
 }

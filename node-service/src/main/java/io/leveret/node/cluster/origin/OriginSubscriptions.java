@@ -72,6 +72,11 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         return subscriptions.isEmpty();
     }
 
+    /** Whether no subscription is still on its way from an earlier leader to that of this epoch. */
+    boolean haveResubscribed(long epoch) {
+        return subscriptions.stream().noneMatch(sub -> sub.isResubscribing(epoch));
+    }
+
     void connect() {
         subscriptions.forEach(sub -> sub.subscriber().executor().execute(() -> connect(sub)));
     }

@@ -5,6 +5,7 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
+import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
@@ -63,14 +64,14 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
-    boolean open() {
+    boolean open(@Nullable Claim claim) {
         Leadership leadership = replica.leadership(epoch);
         if (leadership == null) {
             send(RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, sessionId));
             return false;
         }
         try {
-            subscription = leadership.queue().subscribe(this, options);
+            subscription = leadership.queue().subscribe(this, options, claim);
             send(RemoteFrame.withoutPayload(RemoteFrame.SUBSCRIBED, sessionId));
             return true;
         } catch (SubscriptionRefusedException e) {
@@ -117,6 +118,12 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             case RemoteFrame.CANCEL:
                 long lastSeen = in.getLong();
                 return ifOpen(target -> target.cancel(lastSeen));
+            case RemoteFrame.CLAIM_PREPARED:
+                return inBatch(LeaderSubscription::onClaimPrepared);
+            case RemoteFrame.REQUEST_SETTLEMENT_REPORT:
+                return inBatch(LeaderSubscription::requestSettlementReport);
+            case RemoteFrame.ABORT:
+                return ifOpen(LeaderSubscription::abort);
             case RemoteFrame.INTERRUPT:
                 return this::reportInterruption;
             case RemoteFrame.CLOSE:
@@ -142,6 +149,15 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
                     .get(current)
                     .thenAccept(remaining -> send(RemoteFrame.getResult(sessionId, requestId, remaining)));
         }
+    }
+
+    private Runnable inBatch(Consumer<LeaderSubscription> request) {
+        return ifOpen(target -> {
+            Leadership leadership = replica.leadership(epoch);
+            if (leadership != null) {
+                leadership.runInBatch(() -> request.accept(target));
+            }
+        });
     }
 
     private void reportInterruption() {
@@ -250,6 +266,16 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
                 RemoteFrame.deliverHead(sessionId, number, message, isRedelivered),
                 ByteBuffer.wrap(message.header()),
                 ByteBuffer.wrap(message.body()));
+    }
+
+    @Override
+    public void onClaimable(boolean isActive) {
+        send(RemoteFrame.withNumber(RemoteFrame.CLAIMABLE, sessionId, isActive ? 1 : 0));
+    }
+
+    @Override
+    public void onSettlementsDurable() {
+        send(RemoteFrame.withoutPayload(RemoteFrame.SETTLEMENTS_DURABLE, sessionId));
     }
 
     @Override

@@ -77,7 +77,9 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     private PublisherOrigin open(Publisher publisher) {
-        ChannelKey channel = new ChannelKey(context.localNodeNumber(), context.boot(), context.nextChannelNumber());
+        long number = context.nextChannelNumber()
+                | (publisher.bypassesDeduplication() ? ChannelKey.BYPASSES_DEDUPLICATION : 0);
+        ChannelKey channel = new ChannelKey(context.localNodeNumber(), context.boot(), number);
         PublisherOrigin origin = new PublisherOrigin(route.incarnation(), publisher, channel, context, this);
         byPublisher.put(publisher, origin);
         byChannel.put(channel.channel(), origin);

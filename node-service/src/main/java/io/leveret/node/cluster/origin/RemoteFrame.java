@@ -1,14 +1,18 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the frames between a client's node and a remote queue leader as {@code type u8, session i64, rest}. For
@@ -33,6 +37,10 @@ final class RemoteFrame {
     /** See {@link LeaderSession#reportInterruption}. */
     static final byte INTERRUPT = 12;
 
+    static final byte CLAIM_PREPARED = 13;
+    static final byte REQUEST_SETTLEMENT_REPORT = 14;
+    static final byte ABORT = 15;
+
     static final byte SUBSCRIBED = 33;
     static final byte REFUSED = 34;
     static final byte NOT_LEADER = 35;
@@ -43,9 +51,14 @@ final class RemoteFrame {
     static final byte TO_ORIGIN = 39;
     /** Carries a delivery's message id. Delivery number 0 marks the end of the ids of earlier deliveries. */
     static final byte MESSAGE_ID = 40;
+    /** Carries 1 for an active consumer, and otherwise 0. See {@link LeaderSessionListener#onClaimable}. */
+    static final byte CLAIMABLE = 41;
+
+    static final byte SETTLEMENTS_DURABLE = 42;
 
     static final int HEAD_BYTES = 9;
     private static final int NEEDS_MESSAGE_IDS = 8;
+    private static final int HAS_CLAIM = 16;
     private static final int IS_PERSISTENT = 1;
     private static final int IS_FLAGGED = 2;
     private static final Settlement[] SETTLEMENTS = Settlement.values();
@@ -101,18 +114,23 @@ final class RemoteFrame {
     }
 
     /** Encodes a subscribe request. Only the x-priority argument is sent, as the consumer's node handles failover. */
-    static ByteBuffer subscribe(
-            long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
+    static ByteBuffer subscribe(long sessionId, long incarnation, long epoch, SubscribeRequest request) {
+        SubscriptionOptions options = request.options();
+        RecordWriter claim = new RecordWriter(0);
+        if (request.claim() != null) {
+            request.claim().write(claim);
+        }
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
         byte[] tag = options.consumerTag().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = allocate(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length);
+        ByteBuffer out = allocate(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length + claim.length());
         out.putLong(incarnation).putLong(epoch);
         out.put((byte) ((options.isNoAck() ? 1 : 0)
                 | (options.isExclusive() ? 2 : 0)
                 | (options.isPassive() ? 4 : 0)
-                | (needsMessageIds ? NEEDS_MESSAGE_IDS : 0)));
+                | (request.needsMessageIds() ? NEEDS_MESSAGE_IDS : 0)
+                | (request.claim() != null ? HAS_CLAIM : 0)));
         out.putInt(options.prefetch()).putInt(priority(options.arguments()));
-        return writeString(writeString(out, id), tag).flip();
+        return writeString(writeString(out, id), tag).put(claim.view()).flip();
     }
 
     private static int priority(Map<String, Object> arguments) {
@@ -120,7 +138,10 @@ final class RemoteFrame {
         return priority instanceof Number number ? number.intValue() : 0;
     }
 
-    record SubscribeRequest(SubscriptionOptions options, boolean needsMessageIds) {}
+    record SubscribeRequest(
+            SubscriptionOptions options,
+            boolean needsMessageIds,
+            @Nullable Claim claim) {}
 
     static SubscribeRequest readSubscribeRequest(ByteBuffer in) {
         int flags = in.get();
@@ -131,7 +152,8 @@ final class RemoteFrame {
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
         SubscriptionOptions options = new SubscriptionOptions(
                 id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments);
-        return new SubscribeRequest(options, (flags & NEEDS_MESSAGE_IDS) != 0);
+        Claim claim = (flags & HAS_CLAIM) != 0 ? Claim.read(new RecordReader(readBytes(in, in.remaining()))) : null;
+        return new SubscribeRequest(options, (flags & NEEDS_MESSAGE_IDS) != 0, claim);
     }
 
     static ByteBuffer messageId(long sessionId, long number, long epoch, long index) {

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
@@ -8,6 +9,7 @@ import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A session with a remote leader over one link. It ends when the link closes. Owned by the subscriber's executor. */
 final class RemoteLeaderSession implements LeaderSession {
@@ -62,13 +64,23 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     @Override
-    public void open() {
+    public void open(@Nullable Claim claim) {
         send(RemoteFrame.subscribe(
                 sessionId,
                 incarnation,
                 epoch,
-                subscription.options(),
-                subscription.subscriber().needsMessageIds()));
+                new RemoteFrame.SubscribeRequest(
+                        subscription.options(), subscription.subscriber().needsMessageIds(), claim)));
+    }
+
+    @Override
+    public void onClaimPrepared() {
+        send(RemoteFrame.withoutPayload(RemoteFrame.CLAIM_PREPARED, sessionId));
+    }
+
+    @Override
+    public void requestSettlementReport() {
+        send(RemoteFrame.withoutPayload(RemoteFrame.REQUEST_SETTLEMENT_REPORT, sessionId));
     }
 
     @Override
@@ -115,6 +127,12 @@ final class RemoteLeaderSession implements LeaderSession {
     public void close() {
         onClosed.accept(this);
         send(RemoteFrame.withoutPayload(RemoteFrame.CLOSE, sessionId));
+    }
+
+    @Override
+    public void abort() {
+        onClosed.accept(this);
+        send(RemoteFrame.withoutPayload(RemoteFrame.ABORT, sessionId));
     }
 
     @Override

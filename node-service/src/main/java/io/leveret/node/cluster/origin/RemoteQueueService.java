@@ -115,7 +115,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     private void dispatchToConsumer(PeerLink link, int credit, byte type, long session, ByteBuffer in) {
         ConsumerKey key = new ConsumerKey(link.number(), session);
-        PeerConsumer consumer = type == RemoteFrame.CLOSE ? consumers.remove(key) : consumers.get(key);
+        boolean isLast = type == RemoteFrame.CLOSE || type == RemoteFrame.ABORT;
+        PeerConsumer consumer = isLast ? consumers.remove(key) : consumers.get(key);
         if (consumer == null) {
             link.release(TrafficClass.CLIENT, credit);
         } else {
@@ -174,7 +175,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request);
         consumers.put(key, consumer);
         runAndRelease(link, credit, replica.executor(), () -> {
-            if (!link.isOpen() || !consumer.open()) {
+            if (!link.isOpen() || !consumer.open(request.claim())) {
                 consumers.remove(key);
             }
         });
@@ -246,6 +247,11 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 long messageEpoch = in.getLong();
                 long index = in.getLong();
                 return () -> listener.onMessageId(session, deliveryNumber, messageEpoch, index);
+            case RemoteFrame.CLAIMABLE:
+                boolean isActive = in.getLong() != 0;
+                return () -> listener.onClaimable(session, isActive);
+            case RemoteFrame.SETTLEMENTS_DURABLE:
+                return () -> listener.onSettlementsDurable(session);
             case RemoteFrame.CANCELLED:
                 CancelReason cancelReason = RemoteFrame.readCancelReason(in);
                 return () -> listener.onCancelled(session, cancelReason);

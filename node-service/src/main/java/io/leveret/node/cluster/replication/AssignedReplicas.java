@@ -9,6 +9,7 @@ import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
@@ -77,6 +78,9 @@ final class AssignedReplicas {
             reload(image);
             return;
         }
+        if (delta.definitions().hasParameters() && hasNewFeatureFlags(image)) {
+            replicas.all().forEach(replica -> configure(replica.name(), image));
+        }
         ReplicaSetFactory factory = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
@@ -92,6 +96,13 @@ final class AssignedReplicas {
                     .forEach(queue -> configure(queue.name(), image));
         }
         configured = image.definitions();
+    }
+
+    private boolean hasNewFeatureFlags(ClusterImage image) {
+        return !configured
+                .internal()
+                .featureFlags()
+                .equals(image.definitions().internal().featureFlags());
     }
 
     private void configureRoles(ClusterImage image) {
@@ -180,6 +191,7 @@ final class AssignedReplicas {
     private QueuePolicy policy(QueueDefinition definition, ClusterImage image) {
         return QueuePolicy.of(
                         definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
+                .limitedTo(new FeatureFlags(image))
                 .withRole(image.definitions().role(definition.name().vhost()));
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
@@ -51,8 +52,9 @@ public final class LeaderDriver {
     }
 
     /** @param paused see {@link #setPaused} */
-    public void start(boolean paused) {
+    public void start(boolean paused, DuplicateSettings duplicates) {
         core.start();
+        queue.configure(duplicates);
         queue.start();
         setPaused(paused);
     }
@@ -113,7 +115,7 @@ public final class LeaderDriver {
     /** Advances the commit point, and completes the requests that were waiting for it. */
     public void endOfBatch() {
         core.advance();
-        queue.onCommitted(core.durable(), core.state().end());
+        queue.onCommitted(core.committed(), core.durable(), core.state().end());
         if (copyHandler != null) {
             copyHandler.endOfBatch();
         }

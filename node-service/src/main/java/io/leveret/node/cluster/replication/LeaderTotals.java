@@ -13,12 +13,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Node-wide counters of mirror evictions and of dead-lettered, dropped and merged messages. Thread-safe. */
+/** Node-wide counters of mirror evictions and of dead-lettered, dropped, merged and duplicate messages. Thread-safe. */
 public final class LeaderTotals {
     private final List<LongAdder> deadLettered = newCountersByReason();
     private final List<LongAdder> dropped = newCountersByReason();
     private final LongAdder deadLettersConfirmed = new LongAdder();
     private final LongAdder merged = new LongAdder();
+    private final LongAdder duplicates = new LongAdder();
     private final Map<NodeName, Long> evictions = new ConcurrentHashMap<>();
 
     LeaderTotals() {}
@@ -56,6 +57,15 @@ public final class LeaderTotals {
 
     void recordEviction(NodeName node) {
         evictions.merge(node, 1L, Long::sum);
+    }
+
+    /** Returns the number of publishes that were dropped because a queue already had their deduplication key. */
+    public long duplicates() {
+        return duplicates.sum();
+    }
+
+    void recordDuplicate() {
+        duplicates.increment();
     }
 
     void recordMerged() {

@@ -11,6 +11,8 @@ import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.Inheritance;
+import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
@@ -63,6 +65,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final ReplicaDisk disk;
     private final LeaderCore core;
     private final QueueLeader queue;
+    private final boolean isPlanned;
+    private final long incompleteEpoch;
     private final RecentMessages recentMessages;
     private final RestoreHandler restoreHandler;
     private final MirrorWindows windows;
@@ -97,8 +101,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.streams = new MirrorStreams(replica, windows);
         this.backfillReader = new BackfillReader(replica);
         ReplicaState state = replica.state();
-        MessageId inheritedEnd = state.end();
-        IdRangeSet recordedIds = context.deliveredIdsFile.takeDelivered(replica.generation(), placement);
+        this.incompleteEpoch = context.recoveredPromotions.takeIncompleteEpoch(placement);
+        Inheritance inheritance = inherit(placement);
+        this.isPlanned = inheritance.isPlanned();
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
         core.setReplicatedCheck(
@@ -108,18 +113,18 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         DeadLetterSink sink = context.deadLetterSinkFactory().create(replica.name(), source, replica.executor());
         this.recentMessages = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
-                new QueueLeader.Dependencies(
+                new LeaderDependencies(
                         replica.executor(),
                         context.clock,
                         state.queue(),
-                        recentMessages,
+                        this::appendToLog,
                         (requests, callback) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                         context.deliveryMemory(),
                         // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
                         policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink),
-                        inheritedEnd,
-                        recordedIds == null ? Handover.of(state, placement).delivered() : recordedIds,
+                        context.keyMemory,
+                        inheritance,
                         this),
                 policy.queue());
         this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
@@ -147,12 +152,40 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
-    void start() {
+    private Inheritance inherit(ReplicaSet placement) {
+        Inheritance inheritance =
+                Handover.of(replica.state(), placement).toInheritance(replica.state(), incompleteEpoch);
+        IdRangeSet recordedIds = context.deliveredIdsFile.takeDelivered(replica.generation(), placement);
+        return recordedIds == null ? inheritance : inheritance.withDelivered(recordedIds);
+    }
+
+    /** @param previousLeader the node that this replica has mirrored, or {@link ReplicaSet#NO_NODE} */
+    void start(QueuePolicy policy, int previousLeader) {
         if (context.eviction != null) {
             core.enableEviction(context.eviction);
         }
         restoreHandler.start();
-        driver.start(context.isPaused());
+        driver.start(context.isPaused(), policy.duplicates());
+        // An epoch that is already open belongs to a new queue, which has had no consumers.
+        if (!core.placement().isOpened() && queue.beginClaimWait()) {
+            context.claimSource()
+                    .whenClaimed(replica.incarnation(), epoch(), isPlanned ? ReplicaSet.NO_NODE : previousLeader)
+                    .thenRunAsync(queue::endClaimWait, replica.executor());
+        }
+    }
+
+    /** Runs a consumer's request whose effect is checked at the end of the batch. */
+    public void runInBatch(Runnable request) {
+        request.run();
+        replica.endOfBatchTask().schedule();
+    }
+
+    private MessageId appendToLog(QueueEvent event) {
+        if (event instanceof QueueEvent.Reserved || event instanceof QueueEvent.Unreserved) {
+            // Without a journal and mirrors, nothing else would commit it.
+            replica.endOfBatchTask().schedule();
+        }
+        return recentMessages.append(event);
     }
 
     public long epoch() {
@@ -176,6 +209,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
         restoreHandler.configure(policy.queue());
+        queue.configure(policy.duplicates());
         driver.configure(policy.mode());
         autoDelete.configure(policy.mode());
     }
@@ -279,10 +313,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    private static boolean isAck(ReplicaRecord record) {
+    /** Whether no client waits for the record, so that it may share a frame and an fsync with the next publish. */
+    private static boolean isDeferrable(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
-                && queued.event() instanceof QueueEvent.Settled settled
-                && settled.reason() == QueueEvent.Reason.ACKED;
+                && (queued.event() instanceof QueueEvent.Requeued
+                        || (queued.event() instanceof QueueEvent.Settled settled
+                                && settled.reason() == QueueEvent.Reason.ACKED));
     }
 
     void tick(long nowNanos) {
@@ -452,7 +488,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void append(ReplicaRecord record) {
-        disk.append(record, !isAck(record));
+        disk.append(record, !isDeferrable(record));
     }
 
     @Override
@@ -479,7 +515,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
             streams.add(event, disk.encodedHead(event), sessions, core);
         }
-        if (isAck(event)) {
+        if (isDeferrable(event)) {
             delayedFlush.schedule();
         } else {
             needsImmediateFlush = true;
@@ -516,6 +552,23 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             trace.onAccepted(id, message);
         }
         return id;
+    }
+
+    @Override
+    public boolean deduplicate(Message message) {
+        boolean isDuplicate = queue.findOriginal(message) != null;
+        if (isDuplicate) {
+            context.totals.recordDuplicate();
+            // Its confirm waits for the whole log, which may end with a deferred record.
+            needsImmediateFlush = true;
+            disk.loop().scheduleCommit();
+        }
+        return isDuplicate;
+    }
+
+    @Override
+    public long incompleteEpoch() {
+        return incompleteEpoch;
     }
 
     @Override

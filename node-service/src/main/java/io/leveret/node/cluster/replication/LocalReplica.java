@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.BodyReader;
+import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
@@ -44,6 +45,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private ReplicaComponents components;
 
     private final PendingHellos pendingHellos = new PendingHellos();
+    private final KeyMemory.Account keyAccount;
     private BodyEvictor bodyEvictor;
     private QueuePolicy policy;
     private @Nullable Leadership leadership;
@@ -72,6 +74,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     LocalReplica(InitialState initial, ReplicaContext context, ReplicaLoop loop) {
         this.loop = loop;
         this.policy = initial.policy();
+        this.keyAccount = context.keyMemory.newAccount();
         IsolatingExecutor executor = new IsolatingExecutor(loop.executor(), this::onFailure);
         ReplicaState state = initial.state();
         ReplicaPeers peers = new ReplicaPeers(context);
@@ -202,7 +205,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         Leadership newLeadership = new Leadership(components, newPlacement, policy);
         leadership = newLeadership;
         isLeading = true;
-        newLeadership.start();
+        newLeadership.start(
+                policy, previous == null ? ReplicaSet.NO_NODE : previous.core().leader());
     }
 
     private void stopLeading(Leadership oldLeadership) {
@@ -263,6 +267,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         components.disk().drop();
         rebuild.drainDeferredReclaims().forEach(ReclaimRequest::dropStream);
         bodyEvictor.close();
+        keyAccount.close();
     }
 
     /** Pauses or resumes the leader. Without a Raft majority, a leader neither accepts nor delivers messages. */
@@ -424,6 +429,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         } else if (mirroring != null && !isPagingBehind) {
             mirroring.endOfBatch();
         }
+        keyAccount.update(state().queue().keys());
         disk().endOfBatch();
     }
 

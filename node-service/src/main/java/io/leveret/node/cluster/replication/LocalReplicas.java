@@ -6,6 +6,7 @@ import io.leveret.model.control.MessageTrace;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
@@ -147,6 +148,7 @@ public final class LocalReplicas {
             throws IOException {
         startupReport = StartupReplicaReport.applyRetention(
                 Objects.requireNonNull(storedReplicas), retention(store.cluster()), metadata, isReturning, setAside);
+        context.recoveredPromotions.markIncomplete(startupReport.incompleteQueues());
     }
 
     private ReplicaRetentionPolicy retention(ClusterImage image) {
@@ -173,7 +175,9 @@ public final class LocalReplicas {
         loop.executor()
                 .schedule(
                         () -> {
-                            loop.tick(context.clock.nanoTime(), context.memoryBudget.isExceeded());
+                            loop.tick(
+                                    context.clock.nanoTime(),
+                                    context.memoryBudget.isExceeded() || context.keyMemory.isExceeded());
                             scheduleTick(loop);
                         },
                         context.settings.tickNanos());
@@ -209,6 +213,15 @@ public final class LocalReplicas {
         context.setUsageSource(source);
     }
 
+    /** Sets the source that tells new leaders when consumers have claimed. Call once, before {@link #start}. */
+    public void setClaimSource(ClaimSource source) {
+        context.setClaimSource(source);
+    }
+
+    public KeyMemory keyMemory() {
+        return context.keyMemory;
+    }
+
     /** Returns the local replica of a queue, or null. May be called from any thread. */
     public @Nullable LocalReplica replica(long incarnation) {
         return replicas.find(incarnation);
@@ -238,6 +251,7 @@ public final class LocalReplicas {
 
     private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (!delta.isNewBinding()) {
+            context.recoveredPromotions.onMetadataChanged(delta, store.localNode());
             executor.execute(() -> apply(delta, image));
         }
     }

@@ -5,16 +5,29 @@ import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.queue.Deduplication;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import org.jspecify.annotations.Nullable;
 
 /** A queue's effective settings, derived from its arguments and its policy. */
-record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
+record QueuePolicy(
+        QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode, DuplicateSettings duplicates) {
     /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
-        return new QueuePolicy(queue, replication, isLazy, modeOf(role));
+        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates);
+    }
+
+    /** Returns a copy without the settings whose feature flags are disabled. */
+    QueuePolicy limitedTo(FeatureFlags flags) {
+        DuplicateSettings supported = new DuplicateSettings(
+                flags.isEnabled(Feature.CONSUMER_CLAIMS) ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
+                flags.isEnabled(Feature.MESSAGE_DEDUPLICATION) ? duplicates.deduplication() : null);
+        return new QueuePolicy(queue, replication, isLazy, mode, supported);
     }
 
     static QueueMode modeOf(VhostReplicationState.Role role) {
@@ -32,7 +45,10 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
                 QueueSettings.of(definition, policy.definition()),
                 leaderSettings(definition, policy.mirroring(), settings, dataNodes),
                 isLazy(definition, policy),
-                QueueMode.SERVING);
+                QueueMode.SERVING,
+                new DuplicateSettings(
+                        DuplicateSettings.Claims.of(definition, policy.definition()),
+                        Deduplication.of(definition.arguments(), policy.definition())));
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {

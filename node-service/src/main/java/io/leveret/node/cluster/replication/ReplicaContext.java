@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
@@ -35,6 +36,8 @@ final class ReplicaContext {
     final MessageLossTracker lossTracker = new MessageLossTracker();
     final DeliveredIdsFile deliveredIdsFile = new DeliveredIdsFile();
     final RecoveredMessageCounts recoveredCounts = new RecoveredMessageCounts();
+    final RecoveredPromotions recoveredPromotions = new RecoveredPromotions();
+    final KeyMemory keyMemory = new KeyMemory(HeapBudget.DEDUPLICATION_KEYS.bytes());
     final DeletionLog deletionLog;
     final PeerBacklogTracker peerBacklog;
     final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
@@ -56,6 +59,9 @@ final class ReplicaContext {
 
     /** Set once by {@link LocalReplicas#setUsageSource}. */
     private volatile UsageSource usageSource = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
+
+    /** Set once by {@link LocalReplicas#setClaimSource}. */
+    private volatile ClaimSource claimSource = (incarnation, epoch, node) -> CompletableFuture.completedFuture(null);
 
     ReplicaContext(
             MetadataStore store,
@@ -144,6 +150,14 @@ final class ReplicaContext {
 
     void setUsageSource(UsageSource source) {
         usageSource = source;
+    }
+
+    ClaimSource claimSource() {
+        return claimSource;
+    }
+
+    void setClaimSource(ClaimSource source) {
+        claimSource = source;
     }
 
     /** Returns the open link to a node, or null. */

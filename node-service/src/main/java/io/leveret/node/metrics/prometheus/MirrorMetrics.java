@@ -94,7 +94,19 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 .counter(
                         "leveret_messages_merged_total",
                         "Messages that came back from abandoned replicas",
-                        replicas.totals().merged());
+                        replicas.totals().merged())
+                .counter(
+                        "leveret_messages_deduplicated_total",
+                        "Publishes that were confirmed and dropped, because the queue already had their key",
+                        replicas.totals().duplicates())
+                .counter(
+                        "leveret_deduplication_keys_evicted_total",
+                        "Deduplication keys that were forgotten early, because of x-cache-size or the memory limit",
+                        replicas.keyMemory().earlyEvictions())
+                .gauge(
+                        "leveret_deduplication_keys_bytes",
+                        "Memory that the deduplication keys of this node's replicas use",
+                        replicas.keyMemory().usedBytes());
         out.labelled(
                         EnumSet.complementOf(EnumSet.of(Promotion.Kind.NONE)),
                         kind -> Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)))

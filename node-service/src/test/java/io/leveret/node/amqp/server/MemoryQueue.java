@@ -17,6 +17,9 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.Inheritance;
+import io.leveret.node.broker.queue.core.KeyMemory;
+import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueLeader;
@@ -71,7 +74,7 @@ public final class MemoryQueue implements QueueHandle {
             }
         };
         leader = new QueueLeader(
-                new QueueLeader.Dependencies(
+                new LeaderDependencies(
                         executor,
                         clock,
                         state,
@@ -85,8 +88,8 @@ public final class MemoryQueue implements QueueHandle {
                         },
                         DeliveryMemory.standalone(),
                         (id, message, why, committed) -> committed.run(),
-                        MessageId.ZERO,
-                        null,
+                        new KeyMemory(0),
+                        Inheritance.unknown(MessageId.ZERO),
                         end),
                 QueueSettings.of(definition.arguments(), Map.of()));
     }

@@ -71,7 +71,10 @@ class RemoteFrameTest {
     void optionsKeepTheFieldsThatALeaderNeeds() {
         SubscriptionOptions options = new SubscriptionOptions(
                 "conn.1", "tag", true, false, 30, true, Map.of("x-priority", 5, "x-cancel-on-ha-failover", true));
-        ByteBuffer in = rest(RemoteFrame.subscribe(3, 11, 12, options, true), RemoteFrame.SUBSCRIBE, 3);
+        ByteBuffer in = rest(
+                RemoteFrame.subscribe(3, 11, 12, new RemoteFrame.SubscribeRequest(options, true, null)),
+                RemoteFrame.SUBSCRIBE,
+                3);
         assertThat(in.getLong()).isEqualTo(11);
         assertThat(in.getLong()).isEqualTo(12);
         RemoteFrame.SubscribeRequest subscribeRequest = RemoteFrame.readSubscribeRequest(in);

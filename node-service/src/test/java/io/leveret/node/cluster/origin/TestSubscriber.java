@@ -3,6 +3,7 @@ package io.leveret.node.cluster.origin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
@@ -25,6 +26,7 @@ final class TestSubscriber implements Subscriber {
     final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
     final List<CancelReason> cancels = new CopyOnWriteArrayList<>();
     volatile boolean isAcking;
+    volatile Message lastMessage;
     private volatile @Nullable Subscription subscription;
 
     TestSubscriber(QueueHandle queue, SerialExecutor executor) {
@@ -69,6 +71,18 @@ final class TestSubscriber implements Subscriber {
         executor.execute(() -> subscription().settle(from, to, settlement));
     }
 
+    void executeAndWait(Runnable task) {
+        CompletableFuture.runAsync(task, executor).join();
+    }
+
+    /** Whether its node could claim so many deliveries. */
+    boolean knowsIds(int count) {
+        return CompletableFuture.supplyAsync(
+                                () -> subscription().collectMessageIds(1, count, new IdRangeSetBuilder()), executor)
+                        .join()
+                == count;
+    }
+
     Subscription subscription() {
         Subscription open = subscription;
         if (open == null) {
@@ -103,6 +117,7 @@ final class TestSubscriber implements Subscriber {
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
         executor.assertInExecutor();
+        lastMessage = message;
         deliveries.add(new Delivery(number, new String(message.body(), UTF_8), isRedelivered));
         if (isAcking) {
             executor.atEndOfBatch(this::acknowledge);

@@ -56,7 +56,7 @@ final class ConsumerRegistry {
         subscriptions.add(subscription);
         if (!subscription.options().isPassive()) {
             consumers.add(subscription);
-            subscription.isActive = !isSingleActive || consumers.size() == 1;
+            subscription.setActive(!isSingleActive || consumers.size() == 1);
             scheduler.add(subscription);
         }
     }
@@ -67,7 +67,7 @@ final class ConsumerRegistry {
             return false;
         }
         scheduler.remove(subscription);
-        if (isSingleActive && subscription.isActive) {
+        if (isSingleActive && subscription.isActive()) {
             selectActiveConsumer();
         }
         Set<Runnable> listeners = demandListeners;
@@ -92,12 +92,27 @@ final class ConsumerRegistry {
         SubscriptionState active = null;
         for (SubscriptionState subscription : consumers) {
             boolean isBetter = active == null
-                    || (subscription.isActive && !active.isActive)
-                    || (subscription.isActive == active.isActive && subscription.priority() > active.priority());
+                    || (subscription.isActive() && !active.isActive())
+                    || (subscription.isActive() == active.isActive() && subscription.priority() > active.priority());
             active = isBetter ? subscription : active;
         }
+        setActive(active);
+    }
+
+    boolean isSingleActive() {
+        return isSingleActive;
+    }
+
+    /** Makes a consumer the single active one, if the queue has one. */
+    void makeActive(SubscriptionState subscription) {
+        if (isSingleActive && consumers.contains(subscription)) {
+            setActive(subscription);
+        }
+    }
+
+    private void setActive(@Nullable SubscriptionState active) {
         for (SubscriptionState subscription : consumers) {
-            subscription.isActive = !isSingleActive || subscription == active;
+            subscription.setActive(!isSingleActive || subscription == active);
             scheduler.activate(subscription);
         }
     }
@@ -136,7 +151,7 @@ final class ConsumerRegistry {
                     options.isNoAck(),
                     options.isExclusive(),
                     options.prefetch(),
-                    subscription.isActive));
+                    subscription.isActive()));
         }
         return list;
     }

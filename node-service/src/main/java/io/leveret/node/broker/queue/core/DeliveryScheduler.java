@@ -72,6 +72,20 @@ final class DeliveryScheduler {
         return false;
     }
 
+    /** Returns how many messages the consumers could take now, up to the given limit. */
+    int capacity(int limit) {
+        int capacity = 0;
+        for (PriorityGroup group : groups) {
+            for (SubscriptionState subscription : group.rotation) {
+                capacity += subscription.capacity();
+                if (capacity >= limit) {
+                    return limit;
+                }
+            }
+        }
+        return capacity;
+    }
+
     /** Removes the next consumer from the rotation. Returns null if no consumer can take a delivery. */
     @Nullable
     SubscriptionState next() {

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 
 /**
@@ -12,4 +13,13 @@ public interface LeaderSubscription extends Subscription {
      * subscription then gets them first and in order, even though they are still in flight.
      */
     void cancel(long lastReceived);
+
+    /** Responds to {@link Subscriber#onClaimable}, once the subscriber has the ids of its deliveries. */
+    void onClaimPrepared();
+
+    /** Requests one call of {@link Subscriber#onSettlementsDurable}. */
+    void requestSettlementReport();
+
+    /** Closes the subscription because the leadership is over, without requeueing or notifying the subscriber. */
+    void abort();
 }

@@ -47,6 +47,14 @@ final class MessageCursor {
         return epoch < other.epoch || (epoch == other.epoch && index < other.index);
     }
 
+    boolean isAfter(MessageId id) {
+        return isAfter(id.epoch(), id.index());
+    }
+
+    boolean isAfter(long otherEpoch, long otherIndex) {
+        return epoch > otherEpoch || (epoch == otherEpoch && index > otherIndex);
+    }
+
     MessageId id() {
         return new MessageId(epoch, index);
     }

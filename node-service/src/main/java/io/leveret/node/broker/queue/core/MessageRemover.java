@@ -186,9 +186,16 @@ final class MessageRemover {
         removeOrDeadLetter(epoch, index, reason);
     }
 
-    /** Sends dead letters and schedules the expiry timer. The arguments are the id of the newest message. */
+    /** Lets the messages up to this id expire before a delivery. */
+    void markAttempted(long epoch, long index) {
+        if (!previousTurnEnd.isAfter(epoch, index)) {
+            previousTurnEnd.moveTo(epoch, index);
+        }
+    }
+
+    /** Sends dead letters and schedules the expiry timer. Messages up to this id have had a delivery attempt. */
     void endTurn(long lastEpoch, long lastIndex) {
-        previousTurnEnd.moveTo(lastEpoch, lastIndex);
+        markAttempted(lastEpoch, lastIndex);
         deadLetters.sendWaiting();
         long next = nextDeadline();
         if (next != LiveMessage.NEVER) {

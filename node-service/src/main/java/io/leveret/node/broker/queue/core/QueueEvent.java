@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public sealed interface QueueEvent {
      * @param priority 0..255
      * @param expiresAtMillis wall-clock deadline set by the leader that accepted the message, or
      *     {@link LiveMessage#NEVER}
+     * @param key the deduplication key, which is thus committed or undone together with its message
      */
     record Published(
             Message message,
@@ -30,8 +32,20 @@ public sealed interface QueueEvent {
             long floor,
             boolean isResent,
             int priority,
-            long expiresAtMillis)
+            long expiresAtMillis,
+            @Nullable MessageKey key)
             implements QueueEvent {
+
+        /** Creates the event for a message with no deduplication key. */
+        public Published(
+                Message message,
+                @Nullable PublishId publishId,
+                long floor,
+                boolean isResent,
+                int priority,
+                long expiresAtMillis) {
+            this(message, publishId, floor, isResent, priority, expiresAtMillis, null);
+        }
 
         /** Creates the event for a message with no deadline or priority. */
         public Published(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
@@ -42,8 +56,26 @@ public sealed interface QueueEvent {
     /** Permanently removes messages. A replica that never had one of them only records its id as seen. */
     record Settled(IdRangeSet ids, Reason reason) implements QueueEvent {}
 
-    /** Removes the messages that were ready at the time of a purge. Unacked messages remain. */
+    /** Removes the messages that were ready at the time of a purge. Unacked messages remain, but no keys. */
     record Purged(IdRangeSet ids) implements QueueEvent {}
+
+    /** Sets how often these messages have been requeued. Never undone, because the requeues did happen. */
+    record Requeued(IdRangeSet ids, long count) implements QueueEvent {}
+
+    /**
+     * Replaces the queue's {@link Reservation}. Never undone: a leader keeps within each of its reservations that may
+     * be the last one on a replica, and its successor makes its own before it delivers.
+     */
+    record Reserved(MessageId upTo, long sinceEpoch) implements QueueEvent {}
+
+    /** Ends the queue's {@link Reservation}, after which any message may be delivered. Never undone. */
+    record Unreserved() implements QueueEvent {}
+
+    /** Adds the deduplication key of a message that was merged, or copied from another cluster. */
+    record KeyAdded(MessageId messageId, MessageKey key) implements QueueEvent {}
+
+    /** Forgets all deduplication keys but the newest ones. Never undone. */
+    record KeysTrimmed(int windowSize) implements QueueEvent {}
 
     /** The reason why messages were settled. Encoded by ordinal, so the order must not change. */
     enum Reason {

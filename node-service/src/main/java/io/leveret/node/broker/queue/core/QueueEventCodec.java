@@ -19,13 +19,19 @@ import io.leveret.node.broker.queue.core.QueueEvent.Settled;
  *
  * <pre>
  * event     = version and type (1 byte: the version, now 1, in the upper half), then by type:
- * type 1    = Published: flags(1) [priority(1)] [expiresAtMillis(8)] [origin] exchange routingKey
+ * type 1    = Published: flags(1) [priority(1)] [expiresAtMillis(8)] [origin] [key] exchange routingKey
  *             headerLength(varint) bodyLength(varint) header body
- * flags     = 1 persistent, 2 resent, 4 has an origin, 8 has a priority, 16 has a deadline
+ * flags     = 1 persistent, 2 resent, 4 has an origin, 8 has a priority, 16 has a deadline, 32 has a key
  * origin    = node boot channel number floor (varints)
+ * key       = digest(16) expiresAtMillis windowSize (varints)
  * exchange, routingKey = length(1) UTF-8
  * type 2    = Settled: reason(1) runs
  * type 3    = Purged: runs
+ * type 4    = Requeued: runs count(varint)
+ * type 5    = Reserved: epoch index sinceEpoch (varints)
+ * type 6    = Unreserved
+ * type 7    = KeyAdded: epoch index (varints) key
+ * type 8    = KeysTrimmed: windowSize(varint)
  * runs      = count(varint), then for each run of consecutive ids: epoch (zigzag varint, difference to the last run)
  *             first index (varint) length − 1 (varint)
  * </pre>
@@ -35,13 +41,19 @@ public final class QueueEventCodec {
     private static final int PUBLISHED = 1;
     private static final int SETTLED = 2;
     private static final int PURGED = 3;
+    private static final int REQUEUED = 4;
+    private static final int RESERVED = 5;
+    private static final int UNRESERVED = 6;
+    private static final int KEY_ADDED = 7;
+    private static final int KEYS_TRIMMED = 8;
 
     private static final int PERSISTENT = 1;
     private static final int RESENT = 2;
     private static final int HAS_ORIGIN = 4;
     private static final int HAS_PRIORITY = 8;
     private static final int HAS_DEADLINE = 16;
-    private static final int KNOWN_FLAGS = 31;
+    private static final int HAS_KEY = 32;
+    private static final int KNOWN_FLAGS = 63;
 
     private static final Reason[] REASONS = Reason.values();
 
@@ -55,9 +67,26 @@ public final class QueueEventCodec {
             out.putByte(VERSION << 4 | SETTLED);
             out.putByte(settled.reason().ordinal());
             putRanges(out, settled.ids());
-        } else {
+        } else if (event instanceof Purged purged) {
             out.putByte(VERSION << 4 | PURGED);
-            putRanges(out, ((Purged) event).ids());
+            putRanges(out, purged.ids());
+        } else if (event instanceof QueueEvent.Requeued requeued) {
+            out.putByte(VERSION << 4 | REQUEUED);
+            putRanges(out, requeued.ids());
+            out.putVarint(requeued.count());
+        } else if (event instanceof QueueEvent.Reserved reserved) {
+            out.putByte(VERSION << 4 | RESERVED);
+            out.putId(reserved.upTo());
+            out.putVarint(reserved.sinceEpoch());
+        } else if (event instanceof QueueEvent.Unreserved) {
+            out.putByte(VERSION << 4 | UNRESERVED);
+        } else if (event instanceof QueueEvent.KeyAdded added) {
+            out.putByte(VERSION << 4 | KEY_ADDED);
+            out.putId(added.messageId());
+            added.key().write(out);
+        } else if (event instanceof QueueEvent.KeysTrimmed trimmed) {
+            out.putByte(VERSION << 4 | KEYS_TRIMMED);
+            out.putVarint(trimmed.windowSize());
         }
     }
 
@@ -68,7 +97,8 @@ public final class QueueEventCodec {
                 | (event.isResent() ? RESENT : 0)
                 | (publishId != null ? HAS_ORIGIN : 0)
                 | (event.priority() != 0 ? HAS_PRIORITY : 0)
-                | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0);
+                | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0)
+                | (event.key() != null ? HAS_KEY : 0);
         out.putByte(VERSION << 4 | PUBLISHED);
         out.putByte(flags);
         if (event.priority() != 0) {
@@ -83,6 +113,9 @@ public final class QueueEventCodec {
             out.putVarint(publishId.channel());
             out.putVarint(publishId.number());
             out.putVarint(event.floor());
+        }
+        if (event.key() != null) {
+            event.key().write(out);
         }
         out.putShortText(message.exchange());
         out.putShortText(message.routingKey());
@@ -99,26 +132,27 @@ public final class QueueEventCodec {
         if (versionAndType >>> 4 != VERSION) {
             throw CodecException.unknown("event of version", versionAndType >>> 4);
         }
-        QueueEvent event;
-        switch (versionAndType & 15) {
-            case PUBLISHED:
-                event = getPublished(in);
-                break;
-            case SETTLED:
-                int reason = in.getByte();
-                if (reason >= REASONS.length) {
-                    throw CodecException.unknown("unknown reason", reason);
-                }
-                event = new Settled(getRanges(in), REASONS[reason]);
-                break;
-            case PURGED:
-                event = new Purged(getRanges(in));
-                break;
-            default:
-                throw CodecException.unknown("event of type", versionAndType & 15);
-        }
+        QueueEvent event = switch (versionAndType & 15) {
+            case PUBLISHED -> getPublished(in);
+            case SETTLED -> getSettled(in);
+            case PURGED -> new Purged(getRanges(in));
+            case REQUEUED -> new QueueEvent.Requeued(getRanges(in), in.getVarint());
+            case RESERVED -> new QueueEvent.Reserved(in.getId(), in.getVarint());
+            case UNRESERVED -> new QueueEvent.Unreserved();
+            case KEY_ADDED -> new QueueEvent.KeyAdded(in.getId(), MessageKey.read(in));
+            case KEYS_TRIMMED -> new QueueEvent.KeysTrimmed(in.getInt());
+            default -> throw CodecException.unknown("event of type", versionAndType & 15);
+        };
         in.expectEnd();
         return event;
+    }
+
+    private static Settled getSettled(RecordReader in) {
+        int reason = in.getByte();
+        if (reason >= REASONS.length) {
+            throw CodecException.unknown("unknown reason", reason);
+        }
+        return new Settled(getRanges(in), REASONS[reason]);
     }
 
     private static Published getPublished(RecordReader in) {
@@ -138,6 +172,7 @@ public final class QueueEventCodec {
             publishId = new PublishId(in.getInt(), in.getVarint(), in.getVarint(), in.getVarint());
             floor = in.getVarint();
         }
+        MessageKey key = (flags & HAS_KEY) != 0 ? MessageKey.read(in) : null;
         String exchange = in.getShortText();
         String routingKey = in.getShortText();
         int headerLength = in.getInt();
@@ -146,7 +181,7 @@ public final class QueueEventCodec {
         byte[] body = in.getRaw(bodyLength);
         Message message = new Message(exchange, routingKey, header, body, (flags & PERSISTENT) != 0);
         return new Published(
-                message.withPublishId(publishId), publishId, floor, (flags & RESENT) != 0, priority, deadline);
+                message.withPublishId(publishId), publishId, floor, (flags & RESENT) != 0, priority, deadline, key);
     }
 
     private static void putRanges(RecordWriter out, IdRangeSet ids) {

@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader handles publishes and settlements as they arrive. It delivers in <em>turns</em>, each run at the end of
  * the event loop batch that made deliveries possible. A turn makes at most {@link #MAX_DELIVERIES_PER_TURN} deliveries;
  * the next turn yields to the executor's other tasks. Messages are delivered in id order, so a turn stops at a message
- * that is waiting for {@link ReadAhead}.
+ * that is waiting for {@link ReadAhead} or the {@link DeliveryGate}.
  *
  * <p>All methods are called on the queue's executor.
  */
@@ -62,6 +63,10 @@ public final class QueueLeader {
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
     private final SubscriptionCallbacks callbacks = new SubscriptionCallbacks();
     private final DeliveryCounter deliveryCounter;
+    private final SettlementHandler settlements;
+    private final ClaimHandler claims;
+    private final DeliveryGate gate;
+    private final KeyDeduplicator keys;
     private final Runnable turnTask = this::runTurn;
     private QueueSettings settings;
     private boolean isTurnScheduled;
@@ -74,30 +79,15 @@ public final class QueueLeader {
     /** A message being published to a full queue. It is refused unless immediate deliveries make room for it. */
     private @Nullable Message incoming;
 
-    /**
-     * The dependencies and initial state of a leader. Messages up to {@code lastInheritedId} come from earlier leaders.
-     * Of those, {@code deliveredIds} must be marked as redelivered; null means all of them.
-     */
-    public record Dependencies(
-            SerialExecutor executor,
-            NodeClock clock,
-            QueueState state,
-            QueueLog log,
-            BodyReader reader,
-            DeliveryMemory memory,
-            DeadLetterSink deadLetterSink,
-            MessageId lastInheritedId,
-            @Nullable IdRangeSet deliveredIds,
-            QueueDeletionListener deletionListener) {}
-
-    public QueueLeader(Dependencies deps, QueueSettings settings) {
+    public QueueLeader(LeaderDependencies deps, QueueSettings settings) {
         executor = deps.executor();
         clock = deps.clock();
         live = deps.state().live();
-        deliveryCounter = new DeliveryCounter(live);
+        deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
         log = deps.log();
         deletionListener = deps.deletionListener();
-        readySet = new ReadySet(live, deps.lastInheritedId(), deps.deliveredIds());
+        readySet = new ReadySet(
+                live, deps.inheritance().lastId(), deps.inheritance().deliveredIds());
         readAhead = new ReadAhead(executor, live, deps.reader(), deps.memory(), this::scheduleTurn);
         settleBatch = new SettleBatch(log);
         deadLetters = new DeadLetterForwarder(
@@ -109,10 +99,16 @@ public final class QueueLeader {
                 settleBatch,
                 this::scheduleTurn);
         remover = new MessageRemover(executor, clock, readySet, settleBatch, deadLetters, settings, this::scheduleTurn);
-        lastPublished = deps.lastInheritedId();
+        lastPublished = deps.inheritance().lastId();
+        remover.markAttempted(lastPublished.epoch(), lastPublished.index());
         consumers = new ConsumerRegistry(settings.isSingleActive());
         expiry = new QueueExpiry(executor, clock, () -> consumers.count() == 0, deletionListener::onExpired);
         expiry.configure(settings.expiresMillis());
+        settlements = new SettlementHandler(readySet, settleBatch, remover, deliveryCounter, counters);
+        settlements.configure(settings);
+        claims = new ClaimHandler(deps, readySet, consumers, settlements);
+        gate = new DeliveryGate(deps, readySet, this::demandCount);
+        keys = new KeyDeduplicator(deps, settleBatch);
         this.settings = settings;
         lastUsedMillis = clock.currentTimeMillis();
     }
@@ -129,9 +125,31 @@ public final class QueueLeader {
         executor.assertInExecutor();
         settings = newSettings;
         remover.configure(newSettings);
+        settlements.configure(newSettings);
         expiry.configure(newSettings.expiresMillis());
         consumers.setSingleActive(newSettings.isSingleActive());
         scheduleTurn();
+    }
+
+    /** Applies the settings for claims and deduplication. May append events. Must first be called before a turn. */
+    public void configure(DuplicateSettings newSettings) {
+        executor.assertInExecutor();
+        gate.configure(newSettings);
+        keys.configure(newSettings.deduplication());
+        claims.configure(newSettings.claims());
+        scheduleTurn();
+    }
+
+    /** Returns the id of the message that the queue has accepted with the same deduplication key, or null. */
+    public @Nullable MessageId findOriginal(Message message) {
+        executor.assertInExecutor();
+        return keys.findOriginal(message, this::mayHaveLeft);
+    }
+
+    /** Whether a consumer may have settled the message, although it is still in the queue. */
+    private boolean mayHaveLeft(LiveMessage message) {
+        return (claims.isWaiting() && message.isRedelivered())
+                || (deadLetters.count() > 0 && !live.isReady(message.id()));
     }
 
     /**
@@ -172,8 +190,8 @@ public final class QueueLeader {
 
     private MessageId append(
             Message message, @Nullable PublishId publishId, long floor, boolean isResent, long deadline) {
-        lastPublished = log.append(
-                new QueueEvent.Published(message, publishId, floor, isResent, remover.priority(message), deadline));
+        lastPublished = log.append(new QueueEvent.Published(
+                message, publishId, floor, isResent, remover.priority(message), deadline, keys.newKey(message)));
         counters.published++;
         scheduleTurn();
         return lastPublished;
@@ -187,7 +205,13 @@ public final class QueueLeader {
         incoming = message;
         runTurn();
         incoming = null;
-        return fits(message);
+        // Messages do not count if consumers will take them after their commit, or are about to claim them.
+        long excess = readySet.count() + 1 - (gate.isBlocking() ? demandCount() : claims.expectedCount());
+        return excess <= 0 || settings.allows(excess, readySet.bytes() + message.body().length);
+    }
+
+    private int demandCount() {
+        return pendingGets.size() + consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED);
     }
 
     private boolean fits(Message message) {
@@ -198,6 +222,7 @@ public final class QueueLeader {
     public void onMerged(MessageId id) {
         executor.assertInExecutor();
         readySet.onMerged(id);
+        keys.addKeyOf(id);
         scheduleTurn();
     }
 
@@ -215,10 +240,19 @@ public final class QueueLeader {
 
     /** Opens a subscription, or throws {@code SubscriptionRefusedException} if it conflicts with exclusive use. */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
+        return subscribe(subscriber, options, null);
+    }
+
+    /** Like {@link #subscribe(Subscriber, SubscriptionOptions)}, for a consumer that may have had another leader. */
+    public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options, @Nullable Claim claim) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
         SubscriptionState subscription = new SubscriptionState(callbacks, executor, subscriber, options);
         consumers.add(subscription);
+        if (claim != null) {
+            claims.apply(subscription, claim);
+        }
+        claims.onSubscribed(subscription);
         scheduleTurn();
         return subscription;
     }
@@ -239,7 +273,7 @@ public final class QueueLeader {
             runTurn(); // waiting consumers take precedence
         }
         pendingGets.add(new PendingGet((SubscriptionState) subscription, result));
-        if (!isPaused) {
+        if (mayDeliver()) {
             serveGets();
         }
         scheduleTurn();
@@ -298,20 +332,18 @@ public final class QueueLeader {
         isInTurn = true;
         lastUsedMillis = clock.currentTimeMillis();
         isTurnRequested = false;
-        if (!isPaused) {
+        gate.startTurn();
+        if (mayDeliver()) {
             boolean hasMoreWork = remover.expire(true);
             hasMoreWork |= deliver();
-            long readyBeforeExpiry = readySet.count();
-            hasMoreWork |= remover.expire(false);
-            // Delivery stops at an expired message, so continue with the messages behind it.
-            hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
-            hasMoreWork |= remover.dropHead();
-            remover.endTurn(lastPublished.epoch(), lastPublished.index());
+            hasMoreWork |= removeUndelivered();
+            gate.endTurn();
             // Never reset the flag here: a subscriber may have set it during the deliveries above.
             if (hasMoreWork) {
                 isTurnRequested = true;
             }
         }
+        deliveryCounter.flush();
         settleBatch.flush();
         deadLetters.onLogged(settleBatch.lastEventId());
         for (int i = 0; i < subscriptionsToFlush.size(); i++) {
@@ -324,6 +356,26 @@ public final class QueueLeader {
             isTurnScheduled = true;
             executor.execute(turnTask);
         }
+    }
+
+    private boolean mayDeliver() {
+        return !isPaused && !claims.isWaiting();
+    }
+
+    /** Expires and drops the messages that no consumer could take. Returns true if another turn is needed. */
+    private boolean removeUndelivered() {
+        if (gate.isBlocking() && readySet.hasFirst()) {
+            // A consumer will take the first message, so its delivery attempt is not over.
+            remover.endTurn(readySet.first().epoch, readySet.first().index - 1);
+            return false;
+        }
+        long readyBeforeExpiry = readySet.count();
+        boolean hasMoreWork = remover.expire(false);
+        // Delivery stops at an expired message, so continue with the messages behind it.
+        hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
+        hasMoreWork |= remover.dropHead();
+        remover.endTurn(lastPublished.epoch(), lastPublished.index());
+        return hasMoreWork;
     }
 
     /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
@@ -361,8 +413,11 @@ public final class QueueLeader {
         return true;
     }
 
-    /** Returns the first ready message, or null while it is waiting for memory or a disk read. */
+    /** Returns the first ready message, or null while it is waiting for the gate, memory or a disk read. */
     private @Nullable Message acquireFirst() {
+        if (!gate.admitsFirst()) {
+            return null;
+        }
         Message resident = readySet.message();
         return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
                 ? resident
@@ -382,6 +437,7 @@ public final class QueueLeader {
         if (wasReadBack) {
             readAhead.onDelivered();
         }
+        gate.onDelivered(epoch, index);
         counters.recordDelivery(subscription.options(), isRedelivered);
         if (subscription.options().isNoAck()) {
             settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
@@ -413,14 +469,7 @@ public final class QueueLeader {
 
         @Override
         public void settle(SubscriptionState subscription, long from, long to, Subscription.Settlement settlement) {
-            UnsettledDeliveries deliveries = subscription.deliveries();
-            for (int slot = deliveries.slotOf(from); slot < deliveries.end() && deliveries.number(slot) <= to; slot++) {
-                if (deliveries.isUnsettled(slot)) {
-                    settle(deliveries.epoch(slot), deliveries.index(slot), settlement);
-                    deliveries.settle(slot);
-                }
-            }
-            deliveries.trim();
+            settlements.settle(subscription.deliveries(), from, to, settlement);
             afterSettlement(subscription);
         }
 
@@ -432,32 +481,16 @@ public final class QueueLeader {
             scheduleTurn();
         }
 
-        private void settle(long epoch, long index, Subscription.Settlement settlement) {
-            if (settlement == Subscription.Settlement.REQUEUE) {
-                if (settings.deliveryLimit() == QueueSettings.NOT_COUNTED
-                        || deliveryCounter.increment(epoch, index) <= settings.deliveryLimit()) {
-                    readySet.requeue(epoch, index, true);
-                    return;
-                }
-                remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
-            } else if (settlement == Subscription.Settlement.ACK) {
-                counters.acked++;
-                settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
-            } else {
-                remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.REJECTED);
+        @Override
+        public void returnUndelivered(SubscriptionState subscription, long number) {
+            if (settlements.returnUndelivered(subscription.deliveries(), number)) {
+                afterSettlement(subscription);
             }
         }
 
         @Override
-        public void returnUndelivered(SubscriptionState subscription, long number) {
-            UnsettledDeliveries deliveries = subscription.deliveries();
-            int slot = deliveries.slotOf(number);
-            if (slot < deliveries.end() && deliveries.number(slot) == number && deliveries.isUnsettled(slot)) {
-                readySet.requeue(deliveries.epoch(slot), deliveries.index(slot), false);
-                deliveries.settle(slot);
-                deliveries.trim();
-                afterSettlement(subscription);
-            }
+        public void requestSettlementReport(SubscriptionState subscription) {
+            settlements.reportWhenDurable(subscription);
         }
 
         @Override
@@ -473,10 +506,40 @@ public final class QueueLeader {
 
     // Operations on the whole queue.
 
-    /** Called when all events up to {@code commitPoint} are committed, on disk if required. */
-    public void onCommitted(MessageId commitPoint, MessageId logEnd) {
+    /** Called with the last events that all in-sync replicas have received and have on disk. */
+    public void onCommitted(MessageId committed, MessageId durable, MessageId logEnd) {
         executor.assertInExecutor();
-        deadLetters.onCommitted(commitPoint, logEnd);
+        deadLetters.onCommitted(durable, logEnd);
+        settlements.onCommitted(durable, logEnd);
+        if (gate.onCommitted(committed, durable)) {
+            scheduleTurn();
+        }
+    }
+
+    /**
+     * Suspends deliveries and expiry until {@link #endClaimWait}, if consumers of the last leader may claim messages.
+     * Returns whether it does.
+     */
+    public boolean beginClaimWait() {
+        executor.assertInExecutor();
+        return claims.startWaiting();
+    }
+
+    public void endClaimWait() {
+        executor.assertInExecutor();
+        claims.stopWaiting();
+        scheduleTurn();
+    }
+
+    /** Asks the consumers' nodes to prepare their claims. Call when a planned move has stopped the deliveries. */
+    public void prepareMove() {
+        executor.assertInExecutor();
+        claims.prepareMove();
+    }
+
+    /** Whether a move would redeliver nothing, because each unacked message will be claimed. */
+    public boolean isReadyToMove() {
+        return counts().unacked() == 0 || (deadLetters.count() == 0 && claims.isReadyToMove());
     }
 
     /**
@@ -505,8 +568,10 @@ public final class QueueLeader {
         executor.assertInExecutor();
         long count = readySet.count();
         if (count > 0) {
+            deliveryCounter.flush();
             log.append(new QueueEvent.Purged(readySet.ids()));
         }
+        keys.clear();
         return count;
     }
 
@@ -554,12 +619,14 @@ public final class QueueLeader {
     public void pause() {
         executor.assertInExecutor();
         isPaused = true;
+        gate.setPaused(true);
         expiry.stop();
     }
 
     public void resume() {
         executor.assertInExecutor();
         isPaused = false;
+        gate.setPaused(false);
         expiry.start();
         scheduleTurn();
     }
@@ -569,6 +636,8 @@ public final class QueueLeader {
         executor.assertInExecutor();
         isClosed = true;
         readAhead.close();
+        gate.close();
+        keys.close();
         deadLetters.close();
         remover.cancelTimer();
         expiry.stop();

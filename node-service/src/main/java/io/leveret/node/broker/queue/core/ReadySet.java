@@ -68,6 +68,24 @@ final class ReadySet {
         return live.chunkAt(first).deadline(first.slot);
     }
 
+    boolean isPersistent() {
+        return live.chunkAt(first).hasFlag(first.slot, LiveMessage.PERSISTENT);
+    }
+
+    /** Returns the last of so many ready messages in id order, from the first one on, or null if there are fewer. */
+    @Nullable
+    MessageId lookAhead(int count) {
+        MessageCursor cursor = new MessageCursor();
+        cursor.moveTo(first.epoch, first.index);
+        for (int found = 1; live.findReady(cursor); found++) {
+            if (found == count) {
+                return cursor.id();
+            }
+            live.skip(cursor);
+        }
+        return null;
+    }
+
     boolean isRedelivered() {
         return live.chunkAt(first).hasFlag(first.slot, LiveMessage.REDELIVERED) || isInherited(first);
     }
@@ -94,12 +112,26 @@ final class ReadySet {
 
     /** Marks the first message as unacked. Returns whether its body was read from disk and is now evicted again. */
     boolean takeFirst() {
-        live.markUnacked(first);
-        LiveChunk chunk = live.chunkAt(first);
-        if (!chunk.hasFlag(first.slot, LiveMessage.READ_BACK)) {
+        return markUnacked(first);
+    }
+
+    /** Marks a message as unacked. Returns false if it is not ready. */
+    boolean take(long epoch, long index) {
+        MessageCursor cursor = new MessageCursor();
+        cursor.moveTo(epoch, index);
+        if (!live.isReady(cursor.id()) || !live.find(cursor)) {
             return false;
         }
-        live.detach(first);
+        markUnacked(cursor);
+        return true;
+    }
+
+    private boolean markUnacked(MessageCursor cursor) {
+        live.markUnacked(cursor);
+        if (!live.chunkAt(cursor).hasFlag(cursor.slot, LiveMessage.READ_BACK)) {
+            return false;
+        }
+        live.detach(cursor);
         return true;
     }
 

@@ -41,8 +41,11 @@ final class SubscriptionState implements LeaderSubscription {
 
     /** Whether the consumer is in the delivery scheduler's round-robin rotation. Set by the scheduler. */
     boolean isInRotation;
-    /** False while another consumer is the queue's single active consumer. Set by the leader. */
-    boolean isActive = true;
+    /** False while another consumer is the queue's single active consumer. */
+    private boolean isActive = true;
+
+    private boolean isClaimOffered;
+    private boolean isReadyToMove;
 
     private boolean isOpen = true;
     private boolean isClosed;
@@ -72,6 +75,8 @@ final class SubscriptionState implements LeaderSubscription {
         void returnUndelivered(SubscriptionState subscription, long number);
 
         void onCancelled(SubscriptionState subscription);
+
+        void requestSettlementReport(SubscriptionState subscription);
     }
 
     SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options) {
@@ -108,6 +113,45 @@ final class SubscriptionState implements LeaderSubscription {
 
     int unsettledCount() {
         return unsettled.count();
+    }
+
+    boolean isActive() {
+        return isActive;
+    }
+
+    void setActive(boolean active) {
+        boolean hasChanged = active != isActive;
+        isActive = active;
+        if (hasChanged && isClaimOffered) {
+            offerClaims();
+        }
+    }
+
+    /** Continues the delivery numbers of an earlier session. */
+    void continueFrom(long number) {
+        lastNumber = number;
+    }
+
+    /** Tells the subscriber that it may claim its deliveries from the next leader. */
+    void offerClaims() {
+        isClaimOffered = true;
+        isReadyToMove = false;
+        boolean isCurrentlyActive = isActive;
+        if (!isClosed) {
+            runAfterDeliveries(() -> subscriber.onClaimable(isCurrentlyActive));
+        }
+    }
+
+    /** Whether the subscriber has received all that preceded the last offer, and knows the message ids. */
+    boolean isReadyToMove() {
+        return isReadyToMove;
+    }
+
+    /** Returns about how many deliveries the subscriber can take now. */
+    int capacity() {
+        int limit =
+                options.prefetch() == 0 || options.isNoAck() ? MAX_IN_FLIGHT : options.prefetch() - unsettled.count();
+        return canTake() ? Math.min(limit, maxUnsettled == 0 ? limit : maxUnsettled - unsettled.count()) : 0;
     }
 
     /** Whether the subscriber can take a delivery now. */
@@ -275,8 +319,22 @@ final class SubscriptionState implements LeaderSubscription {
         }
     }
 
-    /** Closes the subscription when the leadership or queue ends, without requeueing or notifying the subscriber. */
-    void abort() {
+    @Override
+    public void onClaimPrepared() {
+        queueExecutor.assertInExecutor();
+        isReadyToMove = true;
+    }
+
+    @Override
+    public void requestSettlementReport() {
+        queueExecutor.assertInExecutor();
+        if (!isClosed) {
+            owner.requestSettlementReport(this);
+        }
+    }
+
+    @Override
+    public void abort() {
         isOpen = false;
         isClosed = true;
     }

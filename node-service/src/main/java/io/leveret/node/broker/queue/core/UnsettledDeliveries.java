@@ -21,7 +21,7 @@ public final class UnsettledDeliveries {
     private int end;
     private int count;
 
-    int count() {
+    public int count() {
         return count;
     }
 
@@ -144,6 +144,25 @@ public final class UnsettledDeliveries {
             }
         }
         trim();
+    }
+
+    /** Removes the deliveries above a number, so that their numbers may be added again. */
+    public void removeAfter(long number) {
+        while (end > head && numbers[end - 1] > number) {
+            count -= indexes[--end] == SETTLED ? 0 : 1;
+        }
+        trim();
+    }
+
+    /** Returns a copy with at most so many deliveries. */
+    public UnsettledDeliveries copyOldest(int maxCount) {
+        UnsettledDeliveries copy = new UnsettledDeliveries();
+        for (int slot = head; slot < end && copy.count < maxCount; slot++) {
+            if (indexes[slot] != SETTLED) {
+                copy.add(numbers[slot], epochs[slot], indexes[slot]);
+            }
+        }
+        return copy;
     }
 
     /** Returns the length of the arrays, which includes settled entries and determines the memory use. */

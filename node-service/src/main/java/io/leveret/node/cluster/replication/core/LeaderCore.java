@@ -104,6 +104,10 @@ public final class LeaderCore implements QueueLog {
             throw new IllegalStateException("epoch " + epoch + " was led before: " + state.end());
         }
         ReplicaSet placement = inSync.placement();
+        if (rules.isEnabled(ProtocolRule.KEYS_OF_UNKNOWN_ARE_DISCARDED)) {
+            // A restart loses transient messages, and a mirror gets the keys before the messages.
+            state.queue().keys().retainIf(state.knownIds()::contains);
+        }
         if (handover.isSyncRequested()) {
             reconciliation.setSynchronising(true);
         }

@@ -35,6 +35,16 @@ public interface LeaderOutput extends ReplicaOutput {
     @Nullable
     MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent);
 
+    /** Returns true, and counts the message as dropped, if the queue has accepted one with the same key. */
+    default boolean deduplicate(Message message) {
+        return false;
+    }
+
+    /** Returns the epoch since which this replica has had every confirmed persistent message. */
+    default long incompleteEpoch() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Settles the messages that a transaction acked, if they are still queued. On return, {@link LeaderCore#append} has
      * been called for them and for all earlier settlements.

@@ -98,7 +98,8 @@ final class MergeBack {
                 continue;
             }
             PublishId publishId = copy.publishId();
-            boolean isDuplicate = publishId != null && (isAccepted(publishId) || merged.contains(publishId));
+            boolean isDuplicate = publishId != null
+                    && (isAccepted(publishId) || merged.contains(publishId) || isResentByClient(copy, publishId));
             if (isDuplicate && rules.isEnabled(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
                 boolean isJournalled = copy.message().isPersistent() && state.isDurable();
                 (isJournalled ? duplicates : transientDuplicates).add(copy.id());
@@ -118,6 +119,19 @@ final class MergeBack {
         }
         session.idsToMerge.removeAll(response.coveredIds());
         return requestNext(session);
+    }
+
+    /**
+     * Whether the message was never confirmed, and its publisher has since sent its key again. A confirmed message is
+     * never dropped for its key, which may have been reused after its window.
+     */
+    private boolean isResentByClient(MessageCopy copy, PublishId publishId) {
+        return state.isDurable()
+                && copy.message().isPersistent()
+                && copy.id().epoch() >= output.incompleteEpoch()
+                && !publishId.isDeadLetter()
+                && ChannelKey.of(publishId).isDeduplicated()
+                && output.deduplicate(copy.message());
     }
 
     private boolean isAccepted(PublishId publishId) {

@@ -258,7 +258,8 @@ public final class MirrorCore {
     private void handleCutBegin(ReplicaMessage.CutBegin cut) {
         startSession(cut.session());
         isStreaming = true;
-        ReplicaRecord.CutBegun record = new ReplicaRecord.CutBegun(cut.end(), cut.epochEnds(), cut.dedupeTables());
+        ReplicaRecord.CutBegun record =
+                new ReplicaRecord.CutBegun(cut.end(), cut.epochEnds(), cut.dedupeTables(), cut.auxiliary());
         MessageId previousEnd = state.end();
         state.startCut(record, onReleased);
         state.setTransientDuplicates(cut.transientDuplicates().copy());

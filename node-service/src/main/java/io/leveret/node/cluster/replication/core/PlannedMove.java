@@ -8,14 +8,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prepares a leader to hand over to another in-sync replica. The ids of the delivered messages are passed to the next
- * leader, which flags only those as redelivered. A delivery watermark in every event would do the same at a constant
- * cost to all queues. See docs/internals/replication.md, "Planned move".
+ * leader, which flags only those as redelivered. See docs/internals/replication.md, "Planned move".
  *
  * <pre>
  *            ┌─────────────── start ────────────────┐
  *            ▼                                      │
- * IDLE ─start─► DRAINING   deliveries stop, publishes are accepted; consumers settle their deliveries
- *   ▲              │ everything is settled, or the drain timeout expires
+ * IDLE ─start─► DRAINING   deliveries stop, publishes are accepted; consumers prepare their claims
+ *   ▲              │ each delivery is settled or will be claimed, or the drain timeout expires
  *   │              ▼
  *   │           ANNOUNCED  a {@link ReplicaRecord.MoveAnnounced} event lists the delivered messages; publishes are
  *   │              │       refused and retained by their origins; the move may happen once all is committed
@@ -38,7 +37,7 @@ public final class PlannedMove {
     static final int MAX_ID_RANGES = 4096;
 
     /**
-     * @param drainNanos how long consumers may take to settle their deliveries; the next leader redelivers the rest
+     * @param drainNanos how long consumers may take to settle or prepare claims; the next leader redelivers the rest
      * @param cancelAfterNanos the time from the start of the move until it is cancelled, if no replica has taken over
      */
     public record Timeouts(long drainNanos, long cancelAfterNanos) {}
@@ -56,7 +55,7 @@ public final class PlannedMove {
     private enum Phase {
         /** No move is in progress. */
         IDLE,
-        /** Consumers settle their deliveries and receive no new ones. */
+        /** Consumers receive no new deliveries, and settle the earlier ones or prepare to claim them. */
         DRAINING,
         /** The move has been announced. The leadership may be transferred once everything is committed. */
         ANNOUNCED,
@@ -80,6 +79,7 @@ public final class PlannedMove {
             phase = Phase.DRAINING;
             startNanos = nowNanos;
             onPhaseChange.run();
+            queue.prepareMove();
         }
     }
 
@@ -107,7 +107,7 @@ public final class PlannedMove {
      */
     boolean advance(long nowNanos, boolean hasSuccessor) {
         long elapsed = nowNanos - startNanos;
-        if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || elapsed >= timeouts.drainNanos())) {
+        if (phase == Phase.DRAINING && (queue.isReadyToMove() || elapsed >= timeouts.drainNanos())) {
             phase = Phase.ANNOUNCED;
             core.announceMove(true, limitRanges(queue.deliveredIds()));
             onPhaseChange.run();

@@ -98,5 +98,13 @@ enum ProtocolRule {
     /** The announcement of a planned move is only valid for the next epoch. */
     MOVE_IS_OF_THE_LAST_EPOCH,
     /** A leader that cancels a planned move resumes delivering only once the cancellation is committed. */
-    CANCELLED_MOVE_WAITS_FOR_COMMIT
+    CANCELLED_MOVE_WAITS_FOR_COMMIT,
+    /** A reservation from before an unclean promotion is not trusted. */
+    RESERVATION_ENDS_WITH_LOSS,
+    /** A publish whose key the queue already has is confirmed only once the original is committed. */
+    KNOWN_KEY_WAITS_FOR_COMMIT,
+    /** Truncating a publish also removes its deduplication key. */
+    KEYS_ROLL_BACK,
+    /** A new leader discards the deduplication keys of messages that it neither has nor has settled. */
+    KEYS_OF_UNKNOWN_ARE_DISCARDED
 }

@@ -5,7 +5,7 @@ import io.leveret.node.broker.message.PublishId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a publish that reaches the leader is new, is a resend of an accepted one, or must be rejected. See
+ * Decides whether a publish that reaches the leader is new, repeats an accepted one, or must be rejected. See
  * docs/internals/replication.md, "Copies of a publish". Owned by the queue's executor.
  */
 final class PublishDeduplicator {
@@ -38,7 +38,16 @@ final class PublishDeduplicator {
         if (table != null && (number <= table.highestNumber || table.contains(number))) {
             return handleResend(publish, publishId, table);
         }
-        return accept(publish, publishId);
+        return hasKnownKey(publish) ? awaitOriginal() : accept(publish, publishId);
+    }
+
+    private boolean hasKnownKey(OriginMessage.Publish publish) {
+        return publish.channel().isDeduplicated() && output.deduplicate(publish.message());
+    }
+
+    /** Returns the event that a publish with a known key waits for. Its original may still be undone until then. */
+    private MessageId awaitOriginal() {
+        return rules.isEnabled(ProtocolRule.KNOWN_KEY_WAITS_FOR_COMMIT) ? state.end() : MessageId.ZERO;
     }
 
     /**
@@ -53,15 +62,16 @@ final class PublishDeduplicator {
             return acceptDuplicate(publish, publishId, acceptedId);
         }
         if (rules.isEnabled(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)) {
-            return null;
+            // A publish that was dropped for its key has no entry.
+            return hasKnownKey(publish) ? awaitOriginal() : null;
         }
         table.remove(publish.number());
         return accept(publish, publishId);
     }
 
     /**
-     * Accepts a new message, and flags it as resent if a failed leader may have delivered it. That is impossible if all
-     * leader changes since the first attempt were planned, as this leader then has all earlier messages.
+     * Accepts a new message, and flags it as resent if a failed leader may have delivered it. That is impossible if the
+     * first attempt is not older than {@link Handover#plannedSinceEpoch()}.
      */
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();

@@ -170,7 +170,8 @@ final class Reconciliation {
                         log.committed(),
                         state.epochEnds().copy(),
                         state.dedupeForCut(),
-                        state.transientDuplicates().copy()));
+                        state.transientDuplicates().copy(),
+                        state.queue().auxiliary().copy()));
     }
 
     // ---- comparison

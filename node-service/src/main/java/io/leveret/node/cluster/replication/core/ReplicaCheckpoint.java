@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.LiveSnapshot;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * remain, just as if the records had been replayed.
  *
  * <pre>
- * checkpoint = version(1) end baseEnd ends known dedupe live tail
+ * checkpoint = version(1) end baseEnd ends known dedupe live tail [auxiliary]       version 2 has an {@link AuxiliaryState}
  * live       = count entry…
  * tail       = count event…
  * event      = length record flags(1) highestBefore [resentBefore] [learned] [epoch resent copies] removed
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCheckpoint {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_AUXILIARY = 2;
     private static final int HAS_RESENT = 1;
     private static final int HAS_PREVIOUS_RESENT_ID = 2;
     private static final int IS_MESSAGE_ADDED = 4;
@@ -51,10 +53,13 @@ public final class ReplicaCheckpoint {
     private final boolean hasTransients;
     private final LiveSnapshot live;
     private final List<byte[]> tailChunks;
+    private final List<byte[]> auxiliaryChunks;
 
     private ReplicaCheckpoint(ReplicaState state) {
+        AuxiliaryState auxiliary = state.queue().auxiliary();
+        auxiliaryChunks = auxiliary.isEmpty() ? List.of() : toChunks(auxiliary::write);
         headerChunks = toChunks(out -> {
-            out.putByte(VERSION);
+            out.putByte(auxiliary.isEmpty() ? VERSION : VERSION_WITH_AUXILIARY);
             out.putId(state.end());
             out.putId(state.baseEnd());
             state.epochEnds().write(out);
@@ -111,6 +116,7 @@ public final class ReplicaCheckpoint {
             }
         });
         tailChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
+        auxiliaryChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
         out.flush();
     }
 
@@ -176,7 +182,10 @@ public final class ReplicaCheckpoint {
 
         /** Reads the output of {@link ReplicaCheckpoint#write}. Throws {@link CodecException} if it is invalid. */
         public Restored(RecordReader in) {
-            in.expectVersion("checkpoint of version", VERSION);
+            int version = in.getByte();
+            if (version != VERSION && version != VERSION_WITH_AUXILIARY) {
+                throw CodecException.unknown("checkpoint of version", version);
+            }
             MessageId end = in.getId();
             MessageId baseEnd = in.getId();
             state = new ReplicaState(
@@ -196,6 +205,9 @@ public final class ReplicaCheckpoint {
                 TailEvent event = readEvent(in);
                 state.tail().add(event);
                 event.removed.forEach(message -> eventsByRemovedId.put(message.id(), event));
+            }
+            if (version == VERSION_WITH_AUXILIARY) {
+                state.queue().setAuxiliary(AuxiliaryState.read(in));
             }
             in.expectEnd();
         }

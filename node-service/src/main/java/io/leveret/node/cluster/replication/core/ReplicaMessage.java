@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import java.util.List;
 
 /**
@@ -64,7 +65,8 @@ public sealed interface ReplicaMessage {
             MessageId committed,
             EpochEndIndexes epochEnds,
             DedupeTables dedupeTables,
-            IdRangeSet transientDuplicates)
+            IdRangeSet transientDuplicates,
+            AuxiliaryState auxiliary)
             implements ToMirror {}
 
     /** Starts a merge after an unclean promotion: the replica must report its message ids up to {@code end}. */

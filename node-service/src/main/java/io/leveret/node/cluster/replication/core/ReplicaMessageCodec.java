@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class ReplicaMessageCodec {
     private static final int DROP = 11;
     private static final int REPLICATION_ACK = 12;
     private static final int ENDED = 13;
+    private static final int CUT_BEGIN_V2 = 14;
 
     private static final int MAX_VARINT_BYTES = 10;
 
@@ -152,12 +154,15 @@ public final class ReplicaMessageCodec {
             out.putId(adopt.truncationPoint());
             out.putId(adopt.committed());
         } else if (message instanceof ReplicaMessage.CutBegin cut) {
-            writePrefix(out, CUT_BEGIN, cut.epoch(), cut.session());
+            writePrefix(out, cut.auxiliary().isEmpty() ? CUT_BEGIN : CUT_BEGIN_V2, cut.epoch(), cut.session());
             out.putId(cut.end());
             out.putId(cut.committed());
             cut.epochEnds().write(out);
             cut.dedupeTables().write(out);
             out.putRanges(cut.transientDuplicates());
+            if (!cut.auxiliary().isEmpty()) {
+                cut.auxiliary().write(out);
+            }
         } else if (message instanceof ReplicaMessage.Survey survey) {
             writePrefix(out, SURVEY, survey.epoch(), survey.session());
             out.putId(survey.end());
@@ -208,7 +213,7 @@ public final class ReplicaMessageCodec {
             case HELLO ->
                 new ReplicaMessage.Hello(epoch, session, EpochEndIndexes.read(in), in.getId(), in.getRanges());
             case ADOPT -> new ReplicaMessage.Adopt(epoch, session, in.getId(), in.getId());
-            case CUT_BEGIN ->
+            case CUT_BEGIN, CUT_BEGIN_V2 ->
                 new ReplicaMessage.CutBegin(
                         epoch,
                         session,
@@ -216,7 +221,8 @@ public final class ReplicaMessageCodec {
                         in.getId(),
                         EpochEndIndexes.read(in),
                         DedupeTables.read(in),
-                        in.getRanges());
+                        in.getRanges(),
+                        type == CUT_BEGIN ? new AuxiliaryState() : AuxiliaryState.read(in));
             case EVENTS -> new ReplicaMessage.Events(epoch, session, in.getId(), readEvents(in));
             case SURVEY -> new ReplicaMessage.Survey(epoch, session, in.getId());
             case HELD ->

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 
@@ -23,7 +24,7 @@ public sealed interface ReplicaRecord {
     /** A record that is specific to one replica. */
     sealed interface Local extends ReplicaRecord {}
 
-    /** A publish or a settlement. Purges use {@link Purged}, which has additional fields. */
+    /** An event of the queue itself. Purges use {@link Purged}, which has additional fields. */
     record Queued(MessageId id, QueueEvent event) implements Event {}
 
     /**
@@ -106,7 +107,8 @@ public sealed interface ReplicaRecord {
      * Records the start of a resynchronisation: the mirror copied the leader's log position and deduplication tables,
      * and can no longer undo its own earlier events. Its messages are compared with the leader's next.
      */
-    record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables) implements Local {}
+    record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables, AuxiliaryState auxiliary)
+            implements Local {}
 
     /**
      * The result of comparing a range of ids with the leader.

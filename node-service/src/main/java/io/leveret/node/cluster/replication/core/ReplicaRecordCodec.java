@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueEventCodec;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * record = type(1) …                                  type is the journal's record type, too
  *  1 published            entry event                 entry.id is the event's id
- *  2 queued               id event                    settled
+ *  2 queued               id event                    any but published and purged
  *  3 purged               id runs event
  *  4 merged               entry id event              entry.id is the message's, id the event's
  *  5 settled elsewhere    id runs
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * 19 backfilled           entry event
  * 20 settled transients   count (origin id resent(1))…
  * 21 committed            id
+ * 22 cut begun            id ends dedupe auxiliary    as 17, if there is an {@link AuxiliaryState}
  * entry  = flags(1) id bodyBytes [priority(1)] [expiresAtMillis] [headerBytes]
  * event  = as {@link QueueEventCodec} writes it; ends with the message's header and body
  * runs   = count, then per run: epoch and index of its first id, epoch and index of its last, each as a difference
@@ -65,6 +67,7 @@ public final class ReplicaRecordCodec {
     static final int BACKFILLED = 19;
     static final int SETTLED_TRANSIENTS = 20;
     static final int COMMITTED = 21;
+    static final int CUT_BEGUN_V2 = 22;
 
     private static final int HAS_PRIORITY = 1 << 3;
     private static final int HAS_DEADLINE = 1 << 4;
@@ -93,8 +96,8 @@ public final class ReplicaRecordCodec {
             return CLOSED;
         } else if (record instanceof ReplicaRecord.Truncated) {
             return TRUNCATED;
-        } else if (record instanceof ReplicaRecord.CutBegun) {
-            return CUT_BEGUN;
+        } else if (record instanceof ReplicaRecord.CutBegun cut) {
+            return cut.auxiliary().isEmpty() ? CUT_BEGUN : CUT_BEGUN_V2;
         } else if (record instanceof ReplicaRecord.Cut) {
             return CUT;
         } else if (record instanceof ReplicaRecord.SettledTransients) {
@@ -184,9 +187,7 @@ public final class ReplicaRecordCodec {
         } else if (record instanceof ReplicaRecord.Committed committed) {
             out.putId(committed.lastEvent());
         } else if (record instanceof ReplicaRecord.CutBegun cut) {
-            out.putId(cut.end());
-            cut.epochEnds().write(out);
-            cut.dedupeTables().write(out);
+            writeCutBegun(out, cut);
         } else if (record instanceof ReplicaRecord.Cut cut) {
             out.putId(cut.from());
             out.putId(cut.to());
@@ -213,6 +214,15 @@ public final class ReplicaRecordCodec {
             out.putVarint(move.plannedSinceEpoch());
             out.putByte(move.isSyncRequested() ? 1 : 0);
             out.putRanges(move.delivered());
+        }
+    }
+
+    private static void writeCutBegun(RecordWriter out, ReplicaRecord.CutBegun cut) {
+        out.putId(cut.end());
+        cut.epochEnds().write(out);
+        cut.dedupeTables().write(out);
+        if (!cut.auxiliary().isEmpty()) {
+            cut.auxiliary().write(out);
         }
     }
 
@@ -266,10 +276,11 @@ public final class ReplicaRecordCodec {
             }
             case QUEUED -> {
                 MessageId id = in.getId();
-                if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Settled settled)) {
-                    throw new CodecException("not a settle");
+                QueueEvent event = QueueEventCodec.decode(in);
+                if (event instanceof QueueEvent.Published || event instanceof QueueEvent.Purged) {
+                    throw new CodecException("a publish or purge in a record of type " + type);
                 }
-                record = new ReplicaRecord.Queued(id, settled);
+                record = new ReplicaRecord.Queued(id, event);
             }
             case PURGED -> {
                 MessageId id = in.getId();
@@ -295,7 +306,12 @@ public final class ReplicaRecordCodec {
                 new ReplicaRecord.ChannelClosed(
                         in.getId(), new ChannelKey(in.getInt(), in.getVarint(), in.getVarint()), in.getFlag());
             case TRUNCATED -> new ReplicaRecord.Truncated(in.getId());
-            case CUT_BEGUN -> new ReplicaRecord.CutBegun(in.getId(), EpochEndIndexes.read(in), DedupeTables.read(in));
+            case CUT_BEGUN, CUT_BEGUN_V2 ->
+                new ReplicaRecord.CutBegun(
+                        in.getId(),
+                        EpochEndIndexes.read(in),
+                        DedupeTables.read(in),
+                        type == CUT_BEGUN ? new AuxiliaryState() : AuxiliaryState.read(in));
             case CUT -> new ReplicaRecord.Cut(in.getId(), in.getId(), in.getRanges(), in.getRanges());
             case SETTLED_TRANSIENTS -> readSettledTransients(in);
             case COMMITTED -> new ReplicaRecord.Committed(in.getId());

@@ -251,7 +251,7 @@ public final class ReplicaState {
 
     private void applyQueued(TailEvent entry, MessageId id, QueueEvent event) {
         if (event instanceof QueueEvent.Published published) {
-            live.add(LiveMessage.of(id, published));
+            queue.add(published, id);
             PublishId publishId = published.origin();
             if (publishId != null) {
                 entry.previousHighest = dedupe.accept(publishId, id.epoch(), id.index());
@@ -375,6 +375,7 @@ public final class ReplicaState {
         if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Published published) {
             release(live.remove(id), onReleased);
+            undoKey(id);
             if (published.origin() != null && rules.isEnabled(ProtocolRule.DEDUPE_ROLLS_BACK)) {
                 dedupe.undoAccept(published.origin(), entry.previousHighest);
             }
@@ -384,6 +385,9 @@ public final class ReplicaState {
             if (entry.isPublishIdAdded && merged.copy().publishId() != null) {
                 dedupe.removeMerged(merged.copy().publishId());
             }
+        } else if (entry.event instanceof ReplicaRecord.Queued queued
+                && queued.event() instanceof QueueEvent.KeyAdded added) {
+            undoKey(added.messageId());
         } else if (entry.event instanceof ReplicaRecord.Resent resent) {
             undoResent(entry, resent.publishId());
         } else if (entry.freezeState != null) {
@@ -401,6 +405,12 @@ public final class ReplicaState {
             transientDuplicates.removeAll(entry.newlyKnownIds);
         }
         knownIds.remove(id);
+    }
+
+    private void undoKey(MessageId messageId) {
+        if (rules.isEnabled(ProtocolRule.KEYS_ROLL_BACK)) {
+            queue.keys().undoAdd(messageId);
+        }
     }
 
     private void undoResent(TailEvent entry, @Nullable PublishId publishId) {
@@ -435,6 +445,7 @@ public final class ReplicaState {
         DedupeTables previous = dedupe;
         dedupe = cut.dedupeTables().copy();
         dedupe.retainPrevious(previous, live::contains);
+        queue.setAuxiliary(cut.auxiliary().copy());
         end = cut.end();
         baseEnd = end;
         lastMove = null;

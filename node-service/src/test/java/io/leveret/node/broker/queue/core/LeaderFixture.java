@@ -38,6 +38,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     final ArrayDeque<Runnable> targets = new ArrayDeque<>();
 
     final Map<Long, Message> disk = new HashMap<>();
+    final KeyMemory keyMemory = new KeyMemory(Long.MAX_VALUE);
     final MemoryBudget budget;
     final ResidentBodies bodies;
     final QueueLeader leader;
@@ -85,7 +86,9 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
             }
         };
         leader = new QueueLeader(
-                new QueueLeader.Dependencies(loop, loop, state, this, this, memory, sink, last, null, this), settings);
+                new LeaderDependencies(
+                        loop, loop, state, this, this, memory, sink, keyMemory, Inheritance.unknown(last), this),
+                settings);
     }
 
     @Override
@@ -100,7 +103,8 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
 
     /** Commits all events of the epoch up to this one. */
     void commit(long point) {
-        inside(() -> leader.onCommitted(new MessageId(epoch, point), new MessageId(epoch, index)));
+        inside(() -> leader.onCommitted(
+                new MessageId(epoch, point), new MessageId(epoch, point), new MessageId(epoch, index)));
     }
 
     static Message message(String text) {

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import io.leveret.testing.SourceHash;
@@ -34,7 +35,8 @@ class ReplicaMessageCodecTest {
         return List.of(
                 new ReplicaMessage.Hello(5, SESSION, ends, ID, runs),
                 new ReplicaMessage.Adopt(5, SESSION, ID, MessageId.ZERO),
-                new ReplicaMessage.CutBegin(5, SESSION, ID, MessageId.ZERO, ends, new DedupeTables(), runs),
+                new ReplicaMessage.CutBegin(
+                        5, SESSION, ID, MessageId.ZERO, ends, new DedupeTables(), runs, new AuxiliaryState()),
                 new ReplicaMessage.Events(5, SESSION, ID, List.of(event, new ReplicaRecord.Thaw(new MessageId(2, 1)))),
                 new ReplicaMessage.Survey(5, SESSION, ID),
                 new ReplicaMessage.Held(5, SESSION, MessageId.ZERO, ID, runs, runs),
@@ -44,7 +46,16 @@ class ReplicaMessageCodecTest {
                 new ReplicaMessage.Backfill(5, SESSION, 2, List.of(copy, copy)),
                 new ReplicaMessage.Drop(5, SESSION, 3, runs),
                 new ReplicaMessage.ReplicationAck(5, SESSION, ID, MessageId.ZERO, 3, 2),
-                new ReplicaMessage.Ended(5, SESSION));
+                new ReplicaMessage.Ended(5, SESSION),
+                new ReplicaMessage.CutBegin(
+                        5,
+                        SESSION,
+                        ID,
+                        MessageId.ZERO,
+                        ends,
+                        new DedupeTables(),
+                        runs,
+                        ReplicaRecordCodecTest.auxiliary()));
     }
 
     private static ReplicaMessage decode(byte[] bytes) {

@@ -8,8 +8,11 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.MessageKey;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,6 +25,17 @@ import org.junit.jupiter.api.Test;
 class ReplicaRecordCodecTest {
     private static final PublishId ORIGIN = new PublishId(2, 3, 4, 5);
     private static final MessageId ID = new MessageId(1, 9);
+    private static final MessageKey KEY = new MessageKey(0x0102030405060708L, 0x1112131415161718L, 1234, 100);
+
+    static AuxiliaryState auxiliary() {
+        QueueState state = new QueueState();
+        List.of(
+                        new QueueEvent.Reserved(new MessageId(1, 7), 1),
+                        new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), 3),
+                        new QueueEvent.KeyAdded(new MessageId(1, 4), KEY))
+                .forEach(event -> state.apply(event, ID, removed -> {}));
+        return state.auxiliary();
+    }
 
     private static Message message(boolean isPersistent) {
         return new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, isPersistent).withPublishId(ORIGIN);
@@ -53,13 +67,21 @@ class ReplicaRecordCodecTest {
                 new ReplicaRecord.Resent(ID, ORIGIN, new MessageId(1, 3)),
                 new ReplicaRecord.ChannelClosed(ID, new ChannelKey(2, 3, 4), true),
                 new ReplicaRecord.Truncated(ID),
-                new ReplicaRecord.CutBegun(ID, ends, dedupe),
+                new ReplicaRecord.CutBegun(ID, ends, dedupe, new AuxiliaryState()),
                 new ReplicaRecord.Cut(MessageId.ZERO, ID, runs, IdRangeSet.of(ID)),
                 new ReplicaRecord.Backfilled(copy),
                 new ReplicaRecord.SettledTransients(
                         List.of(new ReplicaRecord.SettledTransients.Publish(ORIGIN, ID, true))),
                 new ReplicaRecord.DeadLettersSettled(ID, 7, new MessageId(1, 3), runs),
-                new ReplicaRecord.Committed(ID));
+                new ReplicaRecord.Committed(ID),
+                new ReplicaRecord.Queued(
+                        ID, new QueueEvent.Published(message(true), ORIGIN, 5, false, 0, LiveMessage.NEVER, KEY)),
+                new ReplicaRecord.Queued(ID, new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), 3)),
+                new ReplicaRecord.Queued(ID, new QueueEvent.Reserved(new MessageId(1, 7), 1)),
+                new ReplicaRecord.Queued(ID, new QueueEvent.Unreserved()),
+                new ReplicaRecord.Queued(ID, new QueueEvent.KeyAdded(new MessageId(1, 4), KEY)),
+                new ReplicaRecord.Queued(ID, new QueueEvent.KeysTrimmed(6)),
+                new ReplicaRecord.CutBegun(ID, ends, new DedupeTables(), auxiliary()));
     }
 
     /** The golden file holds the format on disk and between nodes. A change of this file is a change of the format. */

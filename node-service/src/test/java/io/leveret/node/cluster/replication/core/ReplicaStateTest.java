@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.testing.SourceHash;
@@ -271,7 +272,9 @@ class ReplicaStateTest {
         EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(2, 1);
         mirror.onMessage(
-                2, new ReplicaMessage.CutBegin(2, session, end, end, ends, new DedupeTables(), new IdRangeSet()));
+                2,
+                new ReplicaMessage.CutBegin(
+                        2, session, end, end, ends, new DedupeTables(), new IdRangeSet(), new AuxiliaryState()));
         mirror.onMessage(
                 2,
                 new ReplicaMessage.Compared(

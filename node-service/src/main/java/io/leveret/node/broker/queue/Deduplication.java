@@ -1,0 +1,57 @@
+package io.leveret.node.broker.queue;
+
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.node.broker.message.FieldTableCodec;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deduplication settings of a queue. The names are those of RabbitMQ's deduplication plugin and of LavinMQ.
+ *
+ * @param header the header that holds the key, or {@link #MESSAGE_ID} for that property
+ * @param cacheSize the configured number of keys, or {@link #UNSET}
+ * @param ttlMillis how long a key is remembered, or {@link #UNSET}
+ */
+public record Deduplication(String header, long cacheSize, long ttlMillis) {
+    public static final String MESSAGE_ID = "message_id";
+    public static final long UNSET = 0;
+
+    private static final int DEFAULT_KEYS = 100_000;
+
+    /**
+     * Returns the settings, or null if deduplication is off. An argument takes precedence over the policy. Releases
+     * without deduplication accepted any value, so an invalid one is ignored.
+     */
+    public static @Nullable Deduplication of(Map<String, Object> args, Map<String, Object> policy) {
+        if (!"true".equals(String.valueOf(value(PolicyKeys.MESSAGE_DEDUPLICATION, args, policy)))) {
+            return null;
+        }
+        return new Deduplication(
+                value(PolicyKeys.DEDUPLICATION_HEADER, args, policy) instanceof String header
+                        ? header
+                        : PolicyKeys.DEDUPLICATION_HEADER,
+                positive(value(PolicyKeys.CACHE_SIZE, args, policy)),
+                positive(value(PolicyKeys.CACHE_TTL, args, policy)));
+    }
+
+    private static @Nullable Object value(String key, Map<String, Object> args, Map<String, Object> policy) {
+        return args.containsKey(key) ? args.get(key) : policy.get(key);
+    }
+
+    /** Returns a positive integer, which may be given as a string, as STOMP clients must. Otherwise {@link #UNSET}. */
+    public static long positive(@Nullable Object value) {
+        if (value instanceof Number number && FieldTableCodec.isInteger(number)) {
+            return Math.max(UNSET, number.longValue());
+        }
+        return value instanceof String text && text.matches("\\d{1,18}") ? Long.parseLong(text) : UNSET;
+    }
+
+    /** Whether keys outlast their messages. Otherwise a key counts only while its message is in the queue. */
+    public boolean hasWindow() {
+        return cacheSize != UNSET || ttlMillis != UNSET;
+    }
+
+    public int maxKeys() {
+        return cacheSize == UNSET ? DEFAULT_KEYS : (int) Math.min(cacheSize, PolicyKeys.MAX_CACHE_SIZE);
+    }
+}

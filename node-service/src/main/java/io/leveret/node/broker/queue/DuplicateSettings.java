@@ -1,0 +1,30 @@
+package io.leveret.node.broker.queue;
+
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueDefinition;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a queue avoids duplicate deliveries and duplicate publishes. See docs/operating/duplicates.md.
+ *
+ * @param deduplication null if the queue does not deduplicate publishes
+ */
+public record DuplicateSettings(Claims claims, @Nullable Deduplication deduplication) {
+    /** The settings while the cluster has members of an older release. */
+    public static final DuplicateSettings NONE = new DuplicateSettings(Claims.NEVER, null);
+
+    /** After which leader changes consumers keep their unacked messages. */
+    public enum Claims {
+        NEVER,
+        AFTER_MOVES,
+        /** Also after a failure. The queue then replicates how far it may deliver, and its delivery counts. */
+        ALWAYS;
+
+        public static Claims of(QueueDefinition queue, Map<String, Object> policy) {
+            return queue.type().keepsUnacked() || Boolean.TRUE.equals(policy.get(PolicyKeys.HA_KEEP_UNACKED))
+                    ? ALWAYS
+                    : AFTER_MOVES;
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+
+/** The dependencies and initial state of a {@link QueueLeader}. */
+public record LeaderDependencies(
+        SerialExecutor executor,
+        NodeClock clock,
+        QueueState state,
+        QueueLog log,
+        BodyReader reader,
+        DeliveryMemory memory,
+        DeadLetterSink deadLetterSink,
+        KeyMemory keyMemory,
+        Inheritance inheritance,
+        QueueDeletionListener deletionListener) {}

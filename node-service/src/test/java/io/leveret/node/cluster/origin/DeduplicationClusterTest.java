@@ -1,0 +1,78 @@
+package io.leveret.node.cluster.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.cluster.metadata.Feature;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeduplicationClusterTest {
+    private static final Map<String, Object> WINDOW = Map.of("x-message-deduplication", true, "x-cache-size", 1_000);
+
+    @TempDir
+    Path directory;
+
+    private static void publish(ClusterFixture cluster, String node, int firstKey, int lastKey) {
+        TestPublisher publisher = cluster.node(node).publisher("q", 0);
+        publisher.executor().execute(() -> {
+            for (int key = firstKey; key <= lastKey; key++) {
+                byte[] properties = MessageProperties.builder()
+                        .changeHeaders(Set.of(), Map.of("x-deduplication-header", key))
+                        .toBytes();
+                publisher.publishOne(new Message("", "q", properties, new byte[1], true));
+            }
+        });
+        await().until(() -> publisher.confirmed.size() == lastKey - firstKey + 1);
+    }
+
+    @Test
+    void keysOfConsumedMessagesSurviveSynchronisationFailoverAndRestart() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            cluster.enable(Feature.MESSAGE_DEDUPLICATION);
+            cluster.policy("q", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
+            cluster.declare("q", true, WINDOW, "a", "b");
+            cluster.kill("b");
+            TestSubscriber subscriber =
+                    cluster.node("a").subscriber("q", 0).acking().start(0);
+            publish(cluster, "a", 1, 100);
+            await().until(() -> subscriber.deliveries.size() == 100);
+            cluster.awaitHeld(0, "q", "a");
+            cluster.start("b");
+            cluster.awaitInSync("q", "a", "b");
+
+            cluster.kill("a");
+            publish(cluster, "b", 1, 110);
+            assertThat(cluster.held("b", "q")).isEqualTo(10);
+
+            cluster.kill("b");
+            cluster.start("b");
+            publish(cluster, "b", 1, 120);
+            assertThat(cluster.held("b", "q")).isEqualTo(20);
+            assertThat(cluster.node("b").replicas.totals().duplicates()).isEqualTo(110);
+        }
+    }
+
+    @Test
+    void theArgumentTakesEffectWhenTheFlagIsEnabled() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            cluster.declare("q", true, WINDOW, "a", "b");
+            publish(cluster, "b", 1, 1);
+            publish(cluster, "b", 1, 1);
+            assertThat(cluster.held("a", "q")).isEqualTo(2);
+
+            cluster.enable(Feature.MESSAGE_DEDUPLICATION);
+
+            await().until(() -> {
+                publish(cluster, "b", 1, 1);
+                return cluster.node("a").replicas.totals().duplicates() > 0;
+            });
+            await().until(() -> cluster.node("b").replicas.keyMemory().usedBytes() > 0);
+        }
+    }
+}

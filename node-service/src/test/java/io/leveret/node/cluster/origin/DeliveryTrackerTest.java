@@ -1,0 +1,72 @@
+package io.leveret.node.cluster.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.core.Claim;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class DeliveryTrackerTest {
+    private final DeliveryTracker tracker = new DeliveryTracker();
+
+    private static IdRangeSet held(Claim claim) {
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
+        claim.held().collectIds(1, Long.MAX_VALUE, ids);
+        return ids.build();
+    }
+
+    @Test
+    void deliveriesThatWereSettledWhileTheirIdsWereInFlightAreNotHeld() {
+        tracker.onClaimable(true);
+        tracker.onIdsRequested();
+        tracker.settle(1, 1, Settlement.ACK);
+        tracker.settle(2, 2, Settlement.REQUEUE);
+        tracker.settle(3, 3, Settlement.REJECT);
+        for (int number = 1; number <= 4; number++) {
+            tracker.onMessageId(number, 1, 10 + number);
+        }
+        tracker.onIdsReceived();
+
+        RecordWriter out = new RecordWriter();
+        tracker.claim(4).write(out);
+        Claim claim = Claim.read(new RecordReader(out.toByteArray()));
+
+        assertThat(held(claim)).isEqualTo(IdRangeSet.range(1, 14, 14));
+        assertThat(claim.acked()).isEqualTo(IdRangeSet.range(1, 11, 11));
+        assertThat(claim.rejected()).isEqualTo(IdRangeSet.range(1, 13, 13));
+        assertThat(HexFormat.of().formatHex(out.toByteArray()))
+                .isEqualTo("04" + "01" + "0104010e" + "01010b0000" + "01010d0000");
+    }
+
+    @Test
+    void anIdWhoseDeliveryWasLostIsNotGivenToTheNextDelivery() {
+        tracker.onMessageId(1, 1, 11);
+        tracker.onMessageId(2, 1, 12);
+        tracker.onSessionEnded(1);
+        tracker.onMessageId(2, 2, 5);
+
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
+        tracker.collectIds(2, 2, ids);
+
+        assertThat(ids.build()).isEqualTo(IdRangeSet.range(2, 5, 5));
+    }
+
+    @Test
+    void acksAreRetainedUntilTheLeaderReportsThemDurable() {
+        tracker.onClaimable(true);
+        int last = DeliveryTracker.REPORT_THRESHOLD + 1;
+        for (int number = 1; number <= last; number++) {
+            tracker.onMessageId(number, 1, number);
+            tracker.settle(number, number, Settlement.ACK);
+            assertThat(tracker.tryStartReport(false)).isEqualTo(number == DeliveryTracker.REPORT_THRESHOLD);
+        }
+        tracker.onSettlementsDurable();
+
+        assertThat(tracker.claim(last).acked()).isEqualTo(IdRangeSet.range(1, last, last));
+    }
+}

@@ -1,0 +1,122 @@
+package io.leveret.node.simulation;
+
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.Deduplication;
+import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.DuplicateSettings.Claims;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Promotion;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.cluster.replication.core.Seams;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** The claims and deduplication keys of a run. It has its own random numbers, so other runs keep their schedules. */
+final class SimulatedDuplicates {
+    private static final String HEADER = "key";
+    private static final int LARGE_WINDOW = 10_000;
+    private static final int RECENT_KEYS = 6;
+
+    final DuplicateSettings settings;
+    private final Random random;
+
+    /** By the epoch of a recovery: the lossy epoch before it. */
+    private final Map<Long, Long> recoveries = new HashMap<>();
+
+    private final Map<Object, List<MessageId>> idsByKey = new HashMap<>();
+    private int lastKey;
+
+    SimulatedDuplicates(Random random) {
+        this.random = random;
+        Claims claims = random.nextInt(3) == 0 ? Claims.AFTER_MOVES : Claims.ALWAYS;
+        settings = new DuplicateSettings(
+                claims,
+                switch (random.nextInt(6)) {
+                    case 0 -> new Deduplication(HEADER, Deduplication.UNSET, Deduplication.UNSET);
+                    case 1 -> new Deduplication(HEADER, 4, 500);
+                    case 2, 3 -> new Deduplication(HEADER, LARGE_WINDOW, Deduplication.UNSET);
+                    default -> null;
+                });
+    }
+
+    /** Adds a key to a message's properties. Clients on all nodes often repeat a recent one. */
+    byte[] withKey(byte[] properties) {
+        if (settings.deduplication() == null) {
+            return properties;
+        }
+        int key = random.nextInt(3) == 0 ? lastKey - random.nextInt(RECENT_KEYS) : ++lastKey;
+        return MessageProperties.of(properties).toBuilder()
+                .changeHeaders(Set.of(), Map.of(HEADER, key))
+                .toBytes();
+    }
+
+    /** Consumers often keep their deliveries, so that they have something to claim. */
+    boolean isStillWorking() {
+        return random.nextInt(4) != 0;
+    }
+
+    /** Lets leaders review their reservations. */
+    void letTimePass(SimulatedNode node) {
+        if (random.nextInt(4) == 0) {
+            node.executor.advanceMillis(random.nextInt(60));
+            node.inBatch(() -> {});
+        }
+    }
+
+    void onPromoted(Promotion promotion, QueuePlacement before, ClusterCommand command) {
+        ClusterCommand.NodeUp up = DiskAccidents.upIn(command);
+        if (promotion.kind() == Promotion.Kind.RECOVERED
+                && (up == null || up.corruptQueues().isEmpty())) {
+            recoveries.put(promotion.epoch(), before.lossyEpoch());
+        }
+    }
+
+    long incompleteEpoch(ReplicaSet placement) {
+        return placement.lossyEpoch() == placement.epoch()
+                ? recoveries.getOrDefault(placement.epoch(), placement.lossyEpoch())
+                : placement.lossyEpoch();
+    }
+
+    static Object keyOf(Message message) {
+        return MessageProperties.of(message).headers().get(HEADER);
+    }
+
+    /** Within its window, a key is enqueued once, unless a purge or a lossy promotion has made the queue forget it. */
+    void onAppended(SimulatedReplica leader, MessageId id, QueueEvent event) {
+        Deduplication deduplication = settings.deduplication();
+        if (event instanceof QueueEvent.Published published
+                && deduplication != null
+                && deduplication.cacheSize() == LARGE_WINDOW) {
+            SimulatedCluster cluster = leader.node.cluster;
+            Object key = List.of(leader.stream.incarnation(), keyOf(published.message()));
+            List<MessageId> earlier = idsByKey.computeIfAbsent(key, none -> new ArrayList<>());
+            boolean mayForget = cluster.hasQueueChanges
+                    || cluster.ledger(leader.stream.incarnation()).lossyCount() > 0;
+            if (!mayForget && earlier.stream().anyMatch(each -> Seams.knows(leader.state, each))) {
+                throw new Violation("I17 key " + key + " is enqueued as " + id + ", and was as " + earlier);
+            }
+            earlier.add(id);
+        }
+    }
+
+    /** An in-sync replica has no key of a publish that was undone, lost or refused. */
+    static void checkKeys(int node, ReplicaState state) {
+        IdRangeSet known = Seams.known(state);
+        state.queue().keys().retainIf(id -> {
+            if (!known.contains(id)) {
+                throw new Violation("I17 member " + node + " has the key of unknown " + id);
+            }
+            return true;
+        });
+    }
+}
