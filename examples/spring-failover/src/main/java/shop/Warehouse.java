@@ -1,21 +1,21 @@
 package shop;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.stereotype.Component;
 
-/** Ships each order once. After a failover an order may arrive twice. */
+/** Ships each order that arrives. A real one would be idempotent: it gets an order again if its own connection fails. */
 @Component
 class Warehouse {
-    private final Set<String> shipped = ConcurrentHashMap.newKeySet();
+    private final List<String> shipped = new CopyOnWriteArrayList<>();
 
     @RabbitListener(queues = Shop.ORDERS)
     void ship(String order) {
         shipped.add(order);
     }
 
-    Set<String> shipped() {
-        return Set.copyOf(shipped);
+    List<String> shipped() {
+        return List.copyOf(shipped);
     }
 }

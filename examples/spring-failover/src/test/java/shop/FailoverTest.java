@@ -22,7 +22,8 @@ import org.springframework.test.context.DynamicPropertySource;
 class FailoverTest {
     @RegisterExtension
     static final LeveretCluster CLUSTER = LeveretCluster.ofNodes(3).withPolicy("^orders$", """
-            {"ha-mode": "all", "ha-sync-mode": "automatic"}""");
+            {"ha-mode": "all", "ha-sync-mode": "automatic", "ha-keep-unacked": true,
+             "x-message-deduplication": true, "x-deduplication-header": "message_id", "x-cache-ttl": 600000}""");
 
     @Autowired
     Checkout checkout;
@@ -39,7 +40,7 @@ class FailoverTest {
     }
 
     @Test
-    void noOrderIsLostWithTheLeader() {
+    void noOrderIsLostOrRepeatedWithTheLeader() {
         List<String> orders = IntStream.range(0, 200).mapToObj(i -> "order " + i).toList();
         // So that the first half is still in the queue when its leader dies.
         listeners.stop();
@@ -47,7 +48,8 @@ class FailoverTest {
 
         CLUSTER.killLeaderOf(Shop.ORDERS);
 
-        orders.subList(100, 200).forEach(checkout::place);
+        // The first half is sent again, as if its confirms had been lost with the node.
+        orders.forEach(checkout::place);
         listeners.start();
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(warehouse.shipped()).containsExactlyInAnyOrderElementsOf(orders));

@@ -8,6 +8,7 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.Pause;
 import io.leveret.system.workload.History;
+import io.leveret.system.workload.ResendingWorkload;
 import io.leveret.system.workload.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,10 @@ final class Round {
         policies();
         declare();
         awaitWhole();
-        try (Workload load = new Workload(cluster, Scene.NODES, scene.queues(), history)) {
+        try (Workload load = new Workload(cluster, Scene.NODES, scene.queues(), history);
+                ResendingWorkload resends = broker == Broker.LEVERET
+                        ? new ResendingWorkload(cluster, Scene.NODES, "resends." + seed)
+                        : null) {
             Awaitility.await("messages flow").until(() -> history.confirmed() > 100);
             calm();
             long struck = System.nanoTime();
@@ -68,6 +72,9 @@ final class Round {
                     .until(load::isAnswered));
             attempt(this::awaitEmpty);
             judge(struck);
+            if (resends != null) {
+                attempt(() -> judgeResends(resends));
+            }
             long gapMillis = scene.queues().stream()
                     .mapToLong(queue -> history.longestGapMillis(queue, struck, end))
                     .max()
@@ -100,6 +107,12 @@ final class Round {
         for (Scene.Isolation each : scene.isolations()) {
             problems.addAll(history.splitBrains(each.node(), each.from(), each.to()));
         }
+    }
+
+    private void judgeResends(ResendingWorkload resends) throws Exception {
+        Awaitility.await("all resends are confirmed").atMost(PATIENCE).until(resends::finish);
+        problems.addAll(resends.problems());
+        scene.says(resends.summary());
     }
 
     private interface Step {

@@ -37,8 +37,13 @@ class UpgradeIT {
     private static final List<String> ZONES = List.of("a", "b", "c");
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
+    /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
+    private static final String QUORUM = "quorum.1";
+
     private static final List<String> FLAGS_AFTER_1_1 = List.of(
+            "consumer_claims",
             "local_shovels",
+            "message_deduplication",
             "queue_usage",
             "quorum_members",
             "routing_lease",
@@ -71,7 +76,9 @@ class UpgradeIT {
         cluster.policy("all", "^all", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         for (int node = 1; node <= NODES; node++) {
             try (Connection connection = cluster.connect(node)) {
-                connection.createChannel().queueDeclare(BUSY.get(node - 1), true, false, false, Map.of());
+                Channel channel = connection.createChannel();
+                channel.queueDeclare(BUSY.get(node - 1), true, false, false, Map.of());
+                channel.queueDeclare(QUORUM, true, false, false, Map.of("x-queue-type", "quorum"));
             }
         }
     }
@@ -114,7 +121,7 @@ class UpgradeIT {
         List<String> formerFlags = flags(former, 1, "enabled");
         assertThat(formerFlags).contains("queue_backup");
         long start = System.nanoTime();
-        try (Workload load = new Workload(cluster, NODES, BUSY, history)) {
+        try (Workload load = new Workload(cluster, NODES, concat(BUSY, QUORUM), history)) {
             work();
             cluster.stop(1);
             startAs(PRESENT, 1);
@@ -137,6 +144,8 @@ class UpgradeIT {
                             () -> assertThat(flags(PRESENT, 2, "disabled")).isEmpty());
             await().untilAsserted(() ->
                     assertThat(ctl(PRESENT, 2, "cluster_status")).contains("Zone: a", "Zone: b", "Zone: c"));
+
+            awaitLoad();
 
             load.stopPublishing();
             await().until(load::isAnswered);
