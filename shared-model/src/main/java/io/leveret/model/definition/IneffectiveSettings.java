@@ -18,7 +18,6 @@ public final class IneffectiveSettings {
     private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
     private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
     private static final String NO_DELAYED_RETRY = "a requeued message is delivered again immediately";
-    private static final String NO_DEDUPLICATION = "Leveret does not deduplicate messages";
     private static final String NO_INTERNAL_SHOVELS = "Leveret does not protect shovels from deletion";
 
     /** The reasons by policy key or shovel key. An argument has the same name, prefixed with "x-". */
@@ -37,11 +36,7 @@ public final class IneffectiveSettings {
             entry(PolicyKeys.DELAYED_RETRY_MIN, NO_DELAYED_RETRY),
             entry(PolicyKeys.DELAYED_RETRY_MAX, NO_DELAYED_RETRY),
             entry(PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT, "a consumer's messages are requeued when its node is down"),
-            entry("message-deduplication", NO_DEDUPLICATION),
-            entry("deduplication-header", NO_DEDUPLICATION),
-            entry("cache-size", NO_DEDUPLICATION),
-            entry("cache-ttl", NO_DEDUPLICATION),
-            entry("cache-persistence", NO_DEDUPLICATION),
+            entry("cache-persistence", "deduplication keys are as durable as their messages"),
             entry("internal", NO_INTERNAL_SHOVELS),
             entry("internal_owner", NO_INTERNAL_SHOVELS));
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
@@ -25,10 +26,19 @@ final class QueueArguments {
 
     private static final Map<String, Rule> RULES = rules();
 
+    /** Not validated, because releases that ignored these arguments accepted any value. */
+    private static final Set<String> DEDUPLICATION_ARGUMENTS = Set.of(
+            PolicyKeys.MESSAGE_DEDUPLICATION,
+            PolicyKeys.DEDUPLICATION_HEADER,
+            PolicyKeys.CACHE_SIZE,
+            PolicyKeys.CACHE_TTL);
+
     private QueueArguments() {}
 
     static boolean isKnown(String argument) {
-        return argument.equals(DLX_ARGUMENT) || RULES.containsKey(argument);
+        return argument.equals(DLX_ARGUMENT)
+                || RULES.containsKey(argument)
+                || DEDUPLICATION_ARGUMENTS.contains(argument);
     }
 
     /** Returns an error message if the queue cannot be created. */

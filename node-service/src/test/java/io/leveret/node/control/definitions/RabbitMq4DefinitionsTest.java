@@ -143,6 +143,7 @@ class RabbitMq4DefinitionsTest {
                  'exchanges': [{'vhost': '/', 'name': 'e', 'type': 'topic', 'arguments': {'x-hash-on': 'id'}}],
                  'queues': [{'vhost': '/', 'name': 'q', 'arguments': {'x-delayed-retry-type': 'all', 'x-plugin': 1}},
                             {'vhost': '/', 'name': 'fine', 'arguments': {'x-dead-letter-exchange': '', 'x-expires': 9,
+                             'x-message-deduplication': true, 'x-cache-size': 5, 'x-cache-ttl': 5,
                              'x-queue-type': 'undefined', 'x-queue-leader-locator': 'balanced', 'owner': 'shop'}}]}""";
         String remarks = load("dry-run=true", file);
         Map<String, String> findings = check(file);
