@@ -98,7 +98,7 @@ class ExternalLoginManagerTest extends WithoutBrowserTest {
     }
 
     @Test
-    void anApiLoginNamesTheVhostOfThePathOrElseOfTheHeader() throws Exception {
+    void anApiLoginNamesTheVhostOfThePathButNotOfTheHeader() throws Exception {
         List<String> vhosts = new CopyOnWriteArrayList<>();
         NODE.on(FakeLogins.BY_PASSWORD, request -> {
             vhosts.add(String.valueOf(FakeLogins.credentials(request).vhost()));
@@ -114,7 +114,7 @@ class ExternalLoginManagerTest extends WithoutBrowserTest {
                     .build());
         }
 
-        assertThat(vhosts).containsExactly("null", "shop", "a/b");
+        assertThat(vhosts).containsExactly("null", "null", "a/b");
     }
 
     @Test

@@ -58,7 +58,8 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
             response.setHeader(HttpHeaders.WWW_AUTHENTICATE, defaultScheme() + REALM);
             return false;
         }
-        SignedInUser user = authenticate(header, request.getRemoteAddr(), loginVhost(request));
+        // Unlike RabbitMQ, ignores X-Vhost, which would extend a tag for one vhost to cluster-wide resources.
+        SignedInUser user = authenticate(header, request.getRemoteAddr(), pathVhost(request));
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, method);
@@ -131,12 +132,6 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                     case MONITORING -> "Not monitor user";
                     case POLICYMAKER, MANAGEMENT -> "User not authorised to access object";
                 });
-    }
-
-    /** Returns the vhost that backends get with the login. As in RabbitMQ, the path takes precedence over the header. */
-    private static @Nullable String loginVhost(HttpServletRequest request) {
-        String vhost = pathVhost(request);
-        return vhost == null ? request.getHeader("X-Vhost") : vhost;
     }
 
     @SuppressWarnings("unchecked")
