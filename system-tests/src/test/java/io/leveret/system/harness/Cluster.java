@@ -375,7 +375,7 @@ public final class Cluster extends BrokerCluster {
             // Releases up to 1.0.0 log routine failures of Ratis and Hazelcast as errors, and close H2 too early.
             ErrorLines.expect(
                     " ERROR " + process(name).pid()
-                            + " .*(ServerNotReadyException|c.h.i.c.i.operations|InboundResponseHandler|Database is already closed)");
+                            + " .*(ServerNotReadyException|Already running a method|c.h.i.c.i.operations|InboundResponseHandler|Database is already closed)");
         }
     }
 
