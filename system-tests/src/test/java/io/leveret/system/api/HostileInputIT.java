@@ -150,6 +150,7 @@ class HostileInputIT {
                 "255 bytes");
         refused("GET", "/api/exchanges?columns=.", "", "names no field");
         refused("GET", "/api/exchanges?columns=%FF", "", "the query cannot be read");
+        refused("GET", "/api/health/checks/is-in-service?node=%FF", "", "the query cannot be read");
         refused("PUT", "/api/vhosts/v", "{'description':'\u00ff'}", "not UTF-8");
         refused("POST", "/api/definitions", "{'queues':'text'}", "must be a JSON array");
         refused("PUT", "/api/global-parameters/g", "{'value':'" + "v".repeat(3 << 20) + "'}", "too large");

@@ -7,7 +7,6 @@ import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.security.RequestBodyLimiter;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.ApiError;
-import org.apache.tomcat.util.http.InvalidParameterException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.MediaType;
@@ -71,11 +70,6 @@ class ApiErrorHandler {
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> handleUnreadableQuery(InvalidParameterException e) {
-        return errorResponse(400, "bad_request", "the query cannot be read: " + e.getMessage());
-    }
-
-    @ExceptionHandler
     ResponseEntity<Object> handleInvalidParameter(MethodArgumentTypeMismatchException e) {
         return errorResponse(400, "bad_request", "invalid value '" + e.getValue() + "' for parameter " + e.getName());
     }
@@ -86,7 +80,7 @@ class ApiErrorHandler {
         return errorResponse(400, "bad_request", "the body cannot be read: " + cause.getMessage());
     }
 
-    private static ResponseEntity<Object> errorResponse(int status, String error, String reason) {
+    static ResponseEntity<Object> errorResponse(int status, String error, String reason) {
         return ResponseEntity.status(status)
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(new ApiError(error, reason));

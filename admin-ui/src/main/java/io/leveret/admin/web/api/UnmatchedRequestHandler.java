@@ -61,7 +61,7 @@ class UnmatchedRequestHandler {
         return ResponseEntity.status(406).build();
     }
 
-    private static boolean isApi(HttpServletRequest request) {
+    static boolean isApi(HttpServletRequest request) {
         String path = RequestPaths.of(request);
         return path.equals(API) || path.startsWith(API + "/");
     }

@@ -10,6 +10,7 @@ import io.leveret.admin.web.text.ErrorMessages;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -17,6 +18,7 @@ import org.springframework.web.servlet.ModelAndView;
 
 /** Renders an error page when a request fails, and the {@link Confirmation} page when one is required. */
 @ControllerAdvice(annotations = Page.class)
+@Order(0)
 class PageErrorHandler {
     private final DeletionLog deletions;
 
