@@ -103,6 +103,8 @@ logging:
   level:
     com.zaxxer.hikari: warn
     org.apache.catalina: warn
+    # It would quote a malformed request line, whose query may be a search for message content.
+    org.apache.coyote.http11.Http11Processor: warn
     org.flywaydb: error
     org.hibernate: warn
     org.hibernate.orm.deprecation: error

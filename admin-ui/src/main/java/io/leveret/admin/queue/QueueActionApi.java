@@ -7,19 +7,15 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
-import io.leveret.model.control.MoveRequest;
-import io.leveret.model.view.MoveView;
 import io.leveret.model.view.TailedMessage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
-import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** Serves Leveret's extensions to /api/queues: moving messages, tailing a queue and moving its leader. */
+/** Serves Leveret's extensions to /api/queues: tailing a queue and moving its leader. */
 @Api
 class QueueActionApi {
     private final BrokerQueries queries;
@@ -28,29 +24,6 @@ class QueueActionApi {
     QueueActionApi(BrokerQueries queries, BrokerCommands commands) {
         this.queries = queries;
         this.commands = commands;
-    }
-
-    @PostMapping("/queues/{vhost}/{name}/moves")
-    ResponseEntity<Object> move(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody fields = JsonBody.of(body).require("action");
-        MoveRequest request = new MoveRequest(
-                fields.text("action", ""),
-                fields.has("destination") ? fields.text("destination", "") : null,
-                fields.has("count") ? Integer.valueOf(fields.integer("count", 0)) : null);
-        return ApiResponses.of(commands.apply(QueueMutations.move(vhost, name, request)));
-    }
-
-    @GetMapping("/queues/{vhost}/{name}/moves")
-    Object moves(@PathVariable String vhost, @PathVariable String name) {
-        return queries.list(QueueMutations.path(vhost, name).plus("moves"), MoveView.class);
-    }
-
-    @DeleteMapping("/queues/{vhost}/{name}/moves")
-    ResponseEntity<Object> cancel(@PathVariable String vhost, @PathVariable String name) {
-        return ApiResponses.of(commands.apply(QueueMutations.cancelMove(vhost, name)));
     }
 
     @GetMapping("/queues/{vhost}/{name}/tail")

@@ -58,10 +58,11 @@ final class QueueMutations {
         String verb = switch (request.action()) {
             case MoveRequest.REQUEUE -> "requeue dead letters of";
             case MoveRequest.DEAD_LETTER -> "dead-letter messages of";
+            case MoveRequest.DELETE -> "delete messages from";
             default -> "move messages from";
         };
         return Mutation.action(
-                verb, subject(vhost, name), "POST", path(vhost, name).plus("moves"), request);
+                verb, subject(vhost, name), "POST", path(vhost, name).plus(request.controlRoute()), request);
     }
 
     static Mutation cancelMove(String vhost, String name) {

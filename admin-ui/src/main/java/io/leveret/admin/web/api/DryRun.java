@@ -18,7 +18,7 @@ public final class DryRun {
     static void rejectIfUnsupported(HttpServletRequest request, HandlerMethod handler) {
         boolean isQuery = HttpMethod.GET.matches(request.getMethod()) || HttpMethod.HEAD.matches(request.getMethod());
         if (!isQuery && !handler.hasMethodAnnotation(SupportsDryRun.class) && isRequested(request)) {
-            throw ApiException.badRequest("only policies and definitions have a dry run; nothing was changed");
+            throw ApiException.badRequest("only policies, definitions and moves have a dry run; nothing was changed");
         }
     }
 }
