@@ -109,10 +109,9 @@ class MessageBrowser {
     /** Starts a move. A dry run changes nothing, and is therefore not recorded in the history. */
     MoveView startMove(String vhost, String queue, MoveRequest request) {
         Mutation move = QueueMutations.move(vhost, queue, request);
-        return requireSupport(
-                () -> request.isDryRun()
-                        ? queries.query(move.path(), request, MoveView.class)
-                        : JSON.readValue(commands.apply(move).body(), MoveView.class));
+        return requireSupport(() -> request.isDryRun()
+                ? queries.query(move.path(), request, MoveView.class)
+                : JSON.readValue(commands.apply(move).body(), MoveView.class));
     }
 
     /** Sends a request, and explains the 404 of a node that does not know its path. */

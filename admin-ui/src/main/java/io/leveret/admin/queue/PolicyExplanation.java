@@ -99,6 +99,8 @@ final class PolicyExplanation {
             case MORE_REPLICAS -> "; the one with more replicas applies";
             case OPERATOR_POLICY -> "; the operator policy has precedence";
             case ARGUMENT -> "; the argument has precedence";
+            case HIGHER -> "; the larger applies";
+            case POLICY -> "; the policy has precedence";
         };
     }
 

@@ -114,7 +114,9 @@ class MessageApiTest extends AdminTest {
     private HttpResponse<String> send(String method, String path, String body) throws Exception {
         return HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/queues/%2F/" + path))
-                        .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("guest:pw".getBytes(UTF_8)))
+                        .header(
+                                "Authorization",
+                                "Basic " + Base64.getEncoder().encodeToString("guest:pw".getBytes(UTF_8)))
                         .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

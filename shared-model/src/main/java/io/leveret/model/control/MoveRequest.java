@@ -54,8 +54,8 @@ public record MoveRequest(
      * @throws IllegalArgumentException with a message for the user
      */
     public static void checkFields(Map<String, ? extends @Nullable Object> fields) {
-        boolean isStrict = DELETE.equals(fields.get("action"))
-                || EXTENDED_FIELDS.stream().anyMatch(fields::containsKey);
+        boolean isStrict =
+                DELETE.equals(fields.get("action")) || EXTENDED_FIELDS.stream().anyMatch(fields::containsKey);
         if (isStrict && !FIELDS.containsAll(fields.keySet())) {
             throw new IllegalArgumentException("the move has an unknown field. Use " + String.join(", ", FIELDS));
         }

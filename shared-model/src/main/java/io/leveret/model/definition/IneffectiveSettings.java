@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The policy keys, arguments and runtime parameters that another broker obeys, and that Leveret stores without effect.
@@ -17,7 +18,8 @@ public final class IneffectiveSettings {
 
     private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
     private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
-    private static final String NO_DELAYED_RETRY = "a requeued message is delivered again immediately";
+    private static final String NO_RETRY_TYPE =
+            "there is no delayed-retry-type, unless a queue has one from an argument or another policy";
     private static final String NO_INTERNAL_SHOVELS = "Leveret does not protect shovels from deletion";
 
     /** The reasons by policy key or shovel key. An argument has the same name, prefixed with "x-". */
@@ -32,9 +34,6 @@ public final class IneffectiveSettings {
             entry(PolicyKeys.INITIAL_CLUSTER_SIZE, NO_STREAMS),
             entry(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, NO_STREAMS),
             entry(PolicyKeys.STREAM_FILTER_SIZE_BYTES, NO_STREAMS),
-            entry(PolicyKeys.DELAYED_RETRY_TYPE, NO_DELAYED_RETRY),
-            entry(PolicyKeys.DELAYED_RETRY_MIN, NO_DELAYED_RETRY),
-            entry(PolicyKeys.DELAYED_RETRY_MAX, NO_DELAYED_RETRY),
             entry(PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT, "a consumer's messages are requeued when its node is down"),
             entry("cache-persistence", "deduplication keys are as durable as their messages"),
             entry("internal", NO_INTERNAL_SHOVELS),
@@ -48,9 +47,12 @@ public final class IneffectiveSettings {
 
     /** Returns a warning for each of these policy keys or shovel keys that has no effect. */
     public static List<String> checkKeys(Collection<?> keys) {
+        boolean hasRetryType = keys.contains(PolicyKeys.DELAYED_RETRY_TYPE);
         return keys.stream()
                 .map(String::valueOf)
-                .flatMap(key -> check(key, key).stream())
+                .flatMap(key -> PolicyKeys.DELAYED_RETRY.contains(key) && !hasRetryType
+                        ? Stream.of(warning(key, NO_RETRY_TYPE))
+                        : check(key, key).stream())
                 .toList();
     }
 

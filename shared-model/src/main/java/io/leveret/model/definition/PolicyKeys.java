@@ -1,5 +1,6 @@
 package io.leveret.model.definition;
 
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ public final class PolicyKeys {
     public static final String DELAYED_RETRY_TYPE = "delayed-retry-type";
     public static final String DELAYED_RETRY_MIN = "delayed-retry-min";
     public static final String DELAYED_RETRY_MAX = "delayed-retry-max";
+    public static final String DELAYED_RETRY_MULTIPLIER = "delayed-retry-multiplier";
     public static final String OVERFLOW = "overflow";
     public static final String QUEUE_MODE = "queue-mode";
     public static final String QUEUE_VERSION = "queue-version";
@@ -75,6 +77,10 @@ public final class PolicyKeys {
             MAX_IN_MEMORY_BYTES,
             DELIVERY_LIMIT);
 
+    /** The keys of delayed retry. */
+    public static final List<String> DELAYED_RETRY =
+            List.of(DELAYED_RETRY_TYPE, DELAYED_RETRY_MIN, DELAYED_RETRY_MAX, DELAYED_RETRY_MULTIPLIER);
+
     /** The only keys that an operator policy may have. */
     public static final Set<String> OPERATOR = Stream.concat(
                     LIMITS.stream(),
@@ -87,10 +93,14 @@ public final class PolicyKeys {
                             TARGET_GROUP_SIZE,
                             DELAYED_RETRY_TYPE,
                             DELAYED_RETRY_MIN,
-                            DELAYED_RETRY_MAX))
+                            DELAYED_RETRY_MAX,
+                            DELAYED_RETRY_MULTIPLIER))
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Keys for quorum queues and streams. A policy with one of these does not match any classic queue. */
+    /**
+     * Keys for quorum queues and streams. A policy with one of these does not match any classic queue, except that
+     * {@link #DELAYED_RETRY_TYPE} makes {@link #DELIVERY_LIMIT} applicable.
+     */
     public static final Set<String> NOT_FOR_CLASSIC_QUEUES = Set.of(
             MAX_AGE,
             STREAM_MAX_SEGMENT_SIZE_BYTES,

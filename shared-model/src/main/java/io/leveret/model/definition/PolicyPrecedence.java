@@ -22,7 +22,11 @@ public final class PolicyPrecedence {
         /** The operator policy wins. */
         OPERATOR_POLICY,
         /** The queue argument wins. */
-        ARGUMENT
+        ARGUMENT,
+        /** The higher number wins. */
+        HIGHER,
+        /** The policy wins over the queue argument. */
+        POLICY
     }
 
     /** Returns the rule for a conflict between a policy and an operator policy. */
@@ -30,11 +34,18 @@ public final class PolicyPrecedence {
         if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
             return Rule.MORE_REPLICAS;
         }
-        return PolicyKeys.LIMITS.contains(key) ? Rule.LOWER : Rule.OPERATOR_POLICY;
+        return switch (key) {
+            case PolicyKeys.DELAYED_RETRY_MIN -> Rule.HIGHER;
+            case PolicyKeys.DELAYED_RETRY_MAX, PolicyKeys.DELAYED_RETRY_MULTIPLIER -> Rule.LOWER;
+            default -> PolicyKeys.LIMITS.contains(key) ? Rule.LOWER : Rule.OPERATOR_POLICY;
+        };
     }
 
     /** Returns the rule for a conflict between a queue argument and the merged policies. */
     public static Rule ofArgument(String key) {
+        if (PolicyKeys.DELAYED_RETRY.contains(key)) {
+            return key.equals(PolicyKeys.DELAYED_RETRY_TYPE) ? Rule.POLICY : Rule.LOWER;
+        }
         return PolicyKeys.LIMITS.contains(key) || key.equals(PolicyKeys.CONSUMER_TIMEOUT) ? Rule.LOWER : Rule.ARGUMENT;
     }
 
@@ -55,14 +66,24 @@ public final class PolicyPrecedence {
 
     private static boolean policyValueWins(String key, Object policyValue, Object operatorValue) {
         return switch (ofOperatorPolicy(key)) {
-            case LOWER ->
-                policyValue instanceof Number a && operatorValue instanceof Number b && limit(key, a) <= limit(key, b);
+            case LOWER -> isAtMost(key, policyValue, operatorValue);
+            case HIGHER -> isAtMost(key, operatorValue, policyValue);
             case MORE_REPLICAS ->
                 key.equals(PolicyKeys.HA_MODE)
                         ? rank(policyValue) >= rank(operatorValue)
                         : hasLargerParams(policyValue, operatorValue);
-            case OPERATOR_POLICY, ARGUMENT -> false;
+            case OPERATOR_POLICY, ARGUMENT, POLICY -> false;
         };
+    }
+
+    /** Whether both values are numbers, and the first does not exceed the second. */
+    private static boolean isAtMost(String key, @Nullable Object first, Object second) {
+        if (!(first instanceof Number a && second instanceof Number b)) {
+            return false;
+        }
+        return key.equals(PolicyKeys.DELAYED_RETRY_MULTIPLIER)
+                ? a.doubleValue() <= b.doubleValue()
+                : limit(key, a) <= limit(key, b);
     }
 
     /** Converts the value of a limit to a number that is {@link Long#MAX_VALUE} if there is no limit. */
@@ -98,8 +119,10 @@ public final class PolicyPrecedence {
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = arguments.get(ARGUMENT_PREFIX + key);
         Object policyValue = policy.get(key);
-        if (policyValue instanceof Number policyLimit && ofArgument(key) == Rule.LOWER) {
-            return argument instanceof Number argumentValue && limit(key, argumentValue) <= limit(key, policyLimit);
+        if (policyValue instanceof Number && ofArgument(key) == Rule.LOWER) {
+            return isAtMost(key, argument, policyValue);
+        } else if (policyValue != null && ofArgument(key) == Rule.POLICY) {
+            return false;
         }
         return policyValue instanceof String ? argument instanceof String : argument != null;
     }

@@ -83,6 +83,8 @@ public final class PolicyValidation {
         }
         Map<String, Object> remaining = new TreeMap<>(definition);
         return checkGroup(remaining, GENERAL_CHECKS)
+                .or(() -> checkRetryHasDelay(definition))
+                .or(() -> checkRetryRange(definition))
                 .or(() -> checkMirroring(remaining))
                 .or(() -> checkFederation(remaining))
                 .or(() -> checkNoUnknownKeys(remaining));
@@ -97,7 +99,10 @@ public final class PolicyValidation {
         known.keySet().retainAll(PolicyKeys.OPERATOR);
         Map<String, Object> unknown = new TreeMap<>(definition);
         unknown.keySet().removeAll(PolicyKeys.OPERATOR);
-        return checkGroup(known, GENERAL_CHECKS).or(() -> checkMirroring(known)).or(() -> checkNoUnknownKeys(unknown));
+        return checkGroup(known, GENERAL_CHECKS)
+                .or(() -> checkRetryRange(definition))
+                .or(() -> checkMirroring(known))
+                .or(() -> checkNoUnknownKeys(unknown));
     }
 
     private static Optional<String> checkNoUnknownKeys(Map<String, Object> remaining) {
@@ -266,13 +271,31 @@ public final class PolicyValidation {
                 PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT,
                 intAtLeast(0),
                 " is not a valid consumer disconnected timeout");
-        put(
-                checks,
-                PolicyKeys.DELAYED_RETRY_TYPE,
-                oneOf("disabled", "all", "failed", "returned"),
-                " is not a valid delayed retry type");
-        put(checks, PolicyKeys.DELAYED_RETRY_MIN, intAtLeast(1), " is not a valid minimum retry delay");
-        put(checks, PolicyKeys.DELAYED_RETRY_MAX, intAtLeast(1), " is not a valid maximum retry delay");
+        putRetryCheck(checks, PolicyKeys.DELAYED_RETRY_TYPE, "delayed retry type");
+        putRetryCheck(checks, PolicyKeys.DELAYED_RETRY_MIN, "minimum retry delay");
+        putRetryCheck(checks, PolicyKeys.DELAYED_RETRY_MAX, "maximum retry delay");
+        putRetryCheck(checks, PolicyKeys.DELAYED_RETRY_MULTIPLIER, "retry multiplier");
+    }
+
+    private static void putRetryCheck(Map<String, Check> checks, String key, String label) {
+        String suffix = " is not a valid " + label + ": " + key + " must be " + DelayedRetry.expectation(key);
+        put(checks, key, value -> DelayedRetry.isValid(key, value), suffix);
+    }
+
+    /** An operator policy is exempt, because it may override the type of queues that have their own delays. */
+    private static Optional<String> checkRetryHasDelay(Map<String, Object> definition) {
+        Object type = definition.getOrDefault(PolicyKeys.DELAYED_RETRY_TYPE, DelayedRetry.DISABLED);
+        return DelayedRetry.DISABLED.equals(type) || definition.containsKey(PolicyKeys.DELAYED_RETRY_MIN)
+                ? Optional.empty()
+                : Optional.of("delayed-retry-type needs delayed-retry-min, the first delay in milliseconds");
+    }
+
+    private static Optional<String> checkRetryRange(Map<String, Object> definition) {
+        return definition.get(PolicyKeys.DELAYED_RETRY_MIN) instanceof Number min
+                        && definition.get(PolicyKeys.DELAYED_RETRY_MAX) instanceof Number max
+                        && max.longValue() < min.longValue()
+                ? Optional.of("delayed-retry-max must be at least delayed-retry-min, but " + max + " is below " + min)
+                : Optional.empty();
     }
 
     private static void put(Map<String, Check> checks, String key, Predicate<Object> isValid, String suffix) {

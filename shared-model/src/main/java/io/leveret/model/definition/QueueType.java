@@ -138,7 +138,26 @@ public enum QueueType {
     /** Returns whether a policy's {@code apply-to} and keys allow it to match queues of this type. */
     public boolean accepts(PolicyDefinition policy) {
         return isCoveredBy(policy.applyTo())
-                && policy.definition().keySet().stream().noneMatch(inapplicablePolicyKeys::contains);
+                && inapplicableKeysOf(policy.definition()).isEmpty();
+    }
+
+    /** Returns the keys of a policy's definition that prevent it from matching queues of this type. */
+    public List<String> inapplicableKeysOf(Map<String, ? extends @Nullable Object> definition) {
+        return filterInapplicable(definition.keySet(), inapplicablePolicyKeys, "");
+    }
+
+    /** Returns those of a queue's arguments that this type does not support. */
+    public List<String> inapplicableArgumentsOf(Map<String, ? extends @Nullable Object> arguments) {
+        return filterInapplicable(arguments.keySet(), inapplicableArguments, "x-");
+    }
+
+    /** A delivery limit applies to every type if it comes with a retry type. */
+    private static List<String> filterInapplicable(Set<String> names, Set<String> inapplicable, String prefix) {
+        return names.stream()
+                .filter(inapplicable::contains)
+                .filter(name -> !name.equals(prefix + PolicyKeys.DELIVERY_LIMIT)
+                        || !names.contains(prefix + PolicyKeys.DELAYED_RETRY_TYPE))
+                .toList();
     }
 
     /** Whether policies are ignored for this type, because a policy's limit would release delayed messages early. */
@@ -154,7 +173,7 @@ public enum QueueType {
         return rules.contains(Rule.REPLICATES_BY_MAJORITY);
     }
 
-    /** Whether requeues are counted, so that a delivery limit applies. */
+    /** Whether requeues are counted, so that a delivery limit applies, even without delayed retry. */
     public boolean countsDeliveries() {
         return rules.contains(Rule.COUNTS_DELIVERIES);
     }

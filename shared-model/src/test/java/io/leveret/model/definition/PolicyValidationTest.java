@@ -141,9 +141,6 @@ class PolicyValidationTest {
             {"dead-letter-routing-key", 5L, "5 is not a valid dead letter routing key", "k"},
             {"alternate-exchange", 5L, "5 is not a valid alternate exchange name", "x"},
             {"delivery-limit", -2L, "-2 is not a valid delivery limit", -1L},
-            {"delayed-retry-type", "x", "<<\"x\">> is not a valid delayed retry type", "failed"},
-            {"delayed-retry-min", 0L, "0 is not a valid minimum retry delay", 1L},
-            {"delayed-retry-max", 0L, "0 is not a valid maximum retry delay", 1L},
             {"consumer-disconnected-timeout", -1L, "-1 is not a valid consumer disconnected timeout", 0L},
             {"max-in-memory-length", -1L, "-1 is not a valid maximum memory in bytes", 1L},
             {"queue-version", 3L, "3 is not a valid queue-version value", 2L},
@@ -157,6 +154,28 @@ class PolicyValidationTest {
         assertThat(fault("federation-upstream-set", "all", "federation-upstream", "x"))
                 .isEqualTo("cannot specify federation-upstream, federation-upstream-set "
                         + "or federation-upstream-pattern together");
+    }
+
+    @Test
+    void retryKeysAreCheckedAloneAndTogether() {
+        assertThat(fault("delayed-retry-type", "x"))
+                .isEqualTo("<<\"x\">> is not a valid delayed retry type:"
+                        + " delayed-retry-type must be one of disabled, all, failed, returned");
+        assertThat(fault("delayed-retry-min", 0L)).startsWith("0 is not a valid minimum retry delay: ");
+        assertThat(fault("delayed-retry-max", 0L)).startsWith("0 is not a valid maximum retry delay: ");
+        assertThat(fault("delayed-retry-min", Long.MAX_VALUE)).endsWith("milliseconds from 1 to 315360000000");
+        assertThat(fault("delayed-retry-min", "1000")).isNotEmpty();
+        assertThat(fault("delayed-retry-multiplier", 0.5)).endsWith("must be a number from 1 to 100");
+        assertThat(fault("delayed-retry-type", "failed")).contains("needs delayed-retry-min");
+        assertThat(fault("delayed-retry-min", 2L, "delayed-retry-max", 1L)).endsWith("but 1 is below 2");
+
+        assertThat(fault("delayed-retry-type", "failed", "delayed-retry-min", 1L, "delayed-retry-multiplier", 1.5))
+                .isEmpty();
+        assertThat(fault("delayed-retry-type", "disabled", "delayed-retry-max", 1L))
+                .isEmpty();
+        assertThat(PolicyValidation.checkOperatorDefinition(
+                        map("delayed-retry-type", "failed", "delayed-retry-multiplier", 2L)))
+                .isEmpty();
     }
 
     @Test
