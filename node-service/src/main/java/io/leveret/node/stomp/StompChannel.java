@@ -231,7 +231,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     private void checkTimeouts() {
-        BrokerException error = channel.consumers().timeouts().checkForTimeout(number(), config.settleTimeoutMillis());
+        BrokerException error = channel.consumers().checkForTimeout(config.settleTimeoutMillis());
         if (error == null) {
             scheduleTimeoutCheck();
         } else {

@@ -259,7 +259,7 @@ final class Subscriptions {
         }
         Settlement settlement = frame.command().equals("ACK")
                 ? Settlement.ACK
-                : frame.booleanHeader("requeue", config.requeuesByDefault()) ? Settlement.REQUEUE : Settlement.REJECT;
+                : frame.booleanHeader("requeue", config.requeuesByDefault()) ? Settlement.RETURN : Settlement.REJECT;
         if (transactions.isTransactional(frame)) {
             transactions.holdSettlement(frame, () -> settle(active, deliveryTag, settlement));
         } else {

@@ -83,7 +83,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                             core::append,
                             this::read,
                             DeliveryMemory.standalone(),
-                            (id, message, why, committed) ->
+                            (id, message, why, attempts, committed) ->
                                     deadLetters.add(new DeadLetter(body(message), () -> inBatch(committed))),
                             new KeyMemory(0),
                             Inheritance.unknown(state.end()),

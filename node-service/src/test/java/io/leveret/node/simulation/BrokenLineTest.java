@@ -115,8 +115,8 @@ class BrokenLineTest {
                     7),
             new Line(
                     "a consumer gets no more after its prefetch",
-                    "broker/queue/core/QueueLeader.java",
-                    "                consumers.scheduler().activate(subscription);\n",
+                    "broker/queue/core/SubscriptionHandler.java",
+                    "            consumers.scheduler().activate(subscription);\n",
                     "",
                     8),
             new Line(
@@ -203,8 +203,8 @@ class BrokenLineTest {
             new Line(
                     "one message too many is dropped",
                     "broker/queue/core/MessageRemover.java",
-                    "!settings.allows(readySet.count(), readySet.bytes())\n",
-                    "!settings.allows(readySet.count() + 1, readySet.bytes())\n",
+                    "!settings.allows(readySet.queuedCount(), ",
+                    "!settings.allows(readySet.queuedCount() + 1, ",
                     5));
 
     /** Lines of claims, reservations and deduplication keys. */
@@ -214,7 +214,7 @@ class BrokenLineTest {
                     "broker/queue/core/QueueLeader.java",
                     "!tryMakeRoomFor(message)) {\n",
                     "!tryMakeRoomFor(message)) {\n if (keys.newKey(message) != null) {"
-                            + " log.append(new QueueEvent.KeyAdded(lastPublished, keys.newKey(message))); }\n",
+                            + " log.append(new QueueEvent.KeyAdded(live.newest(1).isEmpty() ? MessageId.ZERO : live.newest(1).get(0).id(), keys.newKey(message))); }\n",
                     29),
             new Line(
                     "a cut has no keys and no reservation",
@@ -236,7 +236,7 @@ class BrokenLineTest {
                     22),
             new Line(
                     "a reservation shrinks below a delivery",
-                    "broker/queue/core/QueueLeader.java",
+                    "broker/queue/core/DeliveryLoop.java",
                     "        gate.onDelivered(epoch, index);\n",
                     "",
                     67));

@@ -335,7 +335,7 @@ final class SimulatedClient {
         UnsettledDeliveries held = new UnsettledDeliveries();
         unsettled.forEach(
                 (number, each) -> held.add(number, each.id().epoch(), each.id().index()));
-        return new Claim(delivered, false, held, ackedIds.copy(), new IdRangeSet());
+        return new Claim(delivered, false, held, ackedIds.copy(), new IdRangeSet(), List.of());
     }
 
     boolean isSubscribed() {

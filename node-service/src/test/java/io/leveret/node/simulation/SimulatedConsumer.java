@@ -90,7 +90,7 @@ final class SimulatedConsumer {
         }
 
         @Override
-        public void onMessageId(long number, long epoch, long index) {
+        public void onMessageId(long number, long epoch, long index, long requeueCount) {
             identified = new MessageId(epoch, index);
         }
 

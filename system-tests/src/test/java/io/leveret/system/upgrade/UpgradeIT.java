@@ -42,8 +42,11 @@ class UpgradeIT {
 
     private static final List<String> FLAGS_AFTER_1_1 = List.of(
             "consumer_claims",
+            "delayed_retry",
             "local_shovels",
+            "message_age",
             "message_deduplication",
+            "queue_pause",
             "queue_usage",
             "quorum_members",
             "routing_lease",

@@ -304,8 +304,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     /** Closes the channel if a delivery has remained unacknowledged for longer than the consumer timeout. */
     void checkTimeout(long defaultMillis) {
-        BrokerException error =
-                isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultMillis) : null;
+        BrokerException error = isOpen() ? openChannel.consumers().checkForTimeout(defaultMillis) : null;
         if (error != null) {
             currentMethodId = 0; // no client method caused this error
             onCommandFailed(error);

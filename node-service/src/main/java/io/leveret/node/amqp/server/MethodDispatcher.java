@@ -163,7 +163,7 @@ record MethodDispatcher(
 
     private void handleNack(BasicMethod.Nack method) {
         consumers.settle(
-                method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
+                method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.RETURN : Settlement.REJECT);
     }
 
     private void handleRecover(BasicMethod.Recover method) {

@@ -90,7 +90,10 @@ final class MoveSender {
                             if (stats == null) {
                                 exclude(queue, "did not report its length");
                             } else {
-                                fillLevels.put(queue, new FillLevel(settings, stats.ready(), stats.readyBytes()));
+                                long count = stats.ready() + stats.retries().count();
+                                long bytes =
+                                        stats.readyBytes() + stats.retries().bytes();
+                                fillLevels.put(queue, new FillLevel(settings, count, bytes));
                             }
                             return queue;
                         },

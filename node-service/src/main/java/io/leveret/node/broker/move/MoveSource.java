@@ -12,7 +12,6 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,9 +30,6 @@ final class MoveSource implements Subscriber {
 
     /** Pause that lets the event loop serve its sockets while many messages are being returned to the queue. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-    private static final SubscriptionOptions OPTIONS =
-            new SubscriptionOptions("move", "move", false, false, 0, true, Map.of("x-cancel-on-ha-failover", true));
 
     private final QueueHandle queue;
     private final SerialExecutor executor;
@@ -57,7 +53,8 @@ final class MoveSource implements Subscriber {
     record Delivery(int number, Message message, boolean isRedelivered) {}
 
     CompletionStage<?> open() {
-        return queue.subscribe(this, OPTIONS).thenAcceptAsync(opened -> subscription = opened, executor);
+        return queue.subscribe(this, SubscriptionOptions.forMove())
+                .thenAcceptAsync(opened -> subscription = opened, executor);
     }
 
     private Subscription subscription() {

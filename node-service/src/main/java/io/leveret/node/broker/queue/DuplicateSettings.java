@@ -22,7 +22,9 @@ public record DuplicateSettings(Claims claims, @Nullable Deduplication deduplica
         ALWAYS;
 
         public static Claims of(QueueDefinition queue, Map<String, Object> policy) {
-            return queue.type().keepsUnacked() || Boolean.TRUE.equals(policy.get(PolicyKeys.HA_KEEP_UNACKED))
+            return queue.type().keepsUnacked()
+                            || Boolean.TRUE.equals(policy.get(PolicyKeys.HA_KEEP_UNACKED))
+                            || QueueSettings.of(queue, policy).dependsOnCounts()
                     ? ALWAYS
                     : AFTER_MOVES;
         }

@@ -75,7 +75,7 @@ public interface QueueHandle {
      */
     CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
 
-    /** Removes the ready messages, and returns their number. */
+    /** Removes the ready and retrying messages, and returns their number. */
     CompletionStage<Long> purge();
 
     /** Returns the statistics for listings, or null if the leader does not respond. */

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The effective settings of a queue, derived from its arguments and policies.
  *
- * @param maxLength maximum number of ready messages, or {@link #UNLIMITED}
- * @param maxLengthBytes maximum total body size of the ready messages, or {@link #UNLIMITED}
+ * @param maxLength maximum number of ready and retrying messages, or {@link #UNLIMITED}
+ * @param maxLengthBytes maximum total body size of those messages, or {@link #UNLIMITED}
  * @param isSingleActive whether only one consumer at a time receives deliveries, initially the first to subscribe
  * @param maxPriority higher priorities are capped to this value; 0 disables priorities
  * @param messageTtlMillis how long a message may wait, or {@link #UNLIMITED}
@@ -18,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param hasDeadLetterExchange whether there is a dead-letter exchange
  * @param isAtLeastOnce whether a message stays in the queue until all dead-letter targets have it
  * @param deliveryLimit how often a message may be requeued, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for classic
- *     queues
+ *     queues without a retry type
  * @param isDelayQueue whether each message leaves when its delay has elapsed, even from the middle of the queue
+ * @param retry null if requeued messages are not delayed
  */
 public record QueueSettings(
         long maxLength,
@@ -32,7 +34,8 @@ public record QueueSettings(
         boolean hasDeadLetterExchange,
         boolean isAtLeastOnce,
         long deliveryLimit,
-        boolean isDelayQueue) {
+        boolean isDelayQueue,
+        @Nullable DelayedRetry retry) {
     public static final long UNLIMITED = Long.MAX_VALUE;
     /** Delivery limit of a queue that does not count requeues. */
     public static final long NOT_COUNTED = -1;
@@ -66,6 +69,7 @@ public record QueueSettings(
         boolean hasDlx = args.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
         Object strategy = PolicyPrecedence.value("dead-letter-strategy", args, policy);
         Object overflow = PolicyPrecedence.value("overflow", args, policy);
+        boolean isCounted = type.countsDeliveries() || DelayedRetry.isTypeSet(args, policy);
         return new QueueSettings(
                 limit("max-length", args, policy),
                 limit("max-length-bytes", args, policy),
@@ -76,8 +80,9 @@ public record QueueSettings(
                 limit("expires", args, policy),
                 hasDlx,
                 hasDlx && "at-least-once".equals(strategy),
-                type.countsDeliveries() ? limit("delivery-limit", args, policy) : NOT_COUNTED,
-                type.holdsUntilDue());
+                isCounted ? limit("delivery-limit", args, policy) : NOT_COUNTED,
+                type.holdsUntilDue(),
+                DelayedRetry.of(args, policy));
     }
 
     private static Overflow overflowOf(@Nullable Object value) {
@@ -109,10 +114,16 @@ public record QueueSettings(
                 hasDeadLetterExchange,
                 isAtLeastOnce,
                 deliveryLimit,
-                isDelayQueue);
+                isDelayQueue,
+                retry);
     }
 
-    /** Whether the given number of ready messages and total body size are within the limits. */
+    /** Whether a delay or a limit depends on how often a message has been requeued. */
+    public boolean dependsOnCounts() {
+        return retry != null || (deliveryLimit != NOT_COUNTED && deliveryLimit != UNLIMITED);
+    }
+
+    /** Whether the given number of messages and total body size are within the limits. */
     public boolean allows(long messages, long bytes) {
         return messages <= maxLength && bytes <= maxLengthBytes;
     }

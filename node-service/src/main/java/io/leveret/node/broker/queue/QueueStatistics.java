@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param headTimestamp the timestamp property of the oldest message, as set by its publisher; null if it has none, or
  *     its properties are not in memory
  * @param consumersKeepUp whether consumers are keeping up: no message is ready, or a consumer could take one now
+ * @param oldestMessageMillis the wall-clock time at which the queue accepted its oldest message; null if it is empty,
+ *     or the time is unknown
  */
 public record QueueStatistics(
         long ready,
@@ -31,7 +33,23 @@ public record QueueStatistics(
         long idleSinceMillis,
         @Nullable Long headTimestamp,
         boolean consumersKeepUp,
-        List<ConsumerStatistics> consumers) {
+        List<ConsumerStatistics> consumers,
+        @Nullable Long oldestMessageMillis,
+        Retries retries) {
+
+    /** Returns the number of messages in any state. */
+    public long messages() {
+        return ready + unacked + retries.count;
+    }
+
+    /** The messages that wait for a retry, which are neither ready nor unacked. The times are null if there is none. */
+    public record Retries(
+            long count,
+            long bytes,
+            @Nullable Long nextDueMillis,
+            @Nullable Long lastDueMillis) {
+        public static final Retries NONE = new Retries(0, 0, null, null);
+    }
 
     public record ConsumerStatistics(
             String consumerId,

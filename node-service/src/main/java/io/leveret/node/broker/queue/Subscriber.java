@@ -21,8 +21,12 @@ public interface Subscriber {
         return false;
     }
 
-    /** Reports the message id of a delivery. The delivery itself may arrive before or after this call. */
-    default void onMessageId(long number, long epoch, long index) {}
+    /**
+     * Reports the message id of a delivery. The delivery itself may arrive before or after this call.
+     *
+     * @param requeueCount how often the message has been requeued, or {@link QueueSettings#NOT_COUNTED}
+     */
+    default void onMessageId(long number, long epoch, long index, long requeueCount) {}
 
     /**
      * Called when the next leader would accept a claim to the unsettled deliveries, and again when the leader is about

@@ -45,8 +45,15 @@ public interface Subscription {
     /** The outcome that a consumer chooses for a delivery. */
     enum Settlement {
         ACK,
+        /** Requeues a message that has failed: basic.reject, or the loss of its consumer. */
         REQUEUE,
         /** Sends the message to the dead-letter exchange, or drops it if there is none. */
-        REJECT
+        REJECT,
+        /** Requeues a message that is returned: basic.nack, basic.recover, or a consumer timeout. */
+        RETURN;
+
+        public boolean isRequeue() {
+            return this == REQUEUE || this == RETURN;
+        }
     }
 }

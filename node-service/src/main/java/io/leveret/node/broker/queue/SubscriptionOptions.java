@@ -17,4 +17,37 @@ public record SubscriptionOptions(
         boolean isExclusive,
         int prefetch,
         boolean isPassive,
-        Map<String, Object> arguments) {}
+        Map<String, Object> arguments,
+        Purpose purpose) {
+
+    /** Who receives the messages. Only clients are affected by a pause and by delayed retry. */
+    public enum Purpose {
+        CLIENT,
+        /** An operator's get over HTTP, whose requeues are counted. */
+        INSPECTION,
+        /** An operator's move, whose requeues are not counted. */
+        MOVE
+    }
+
+    /** Creates the options of a client. */
+    public SubscriptionOptions(
+            String consumerId,
+            String consumerTag,
+            boolean isNoAck,
+            boolean isExclusive,
+            int prefetch,
+            boolean isPassive,
+            Map<String, Object> arguments) {
+        this(consumerId, consumerTag, isNoAck, isExclusive, prefetch, isPassive, arguments, Purpose.CLIENT);
+    }
+
+    public static SubscriptionOptions forInspection() {
+        return new SubscriptionOptions("control", "control", false, false, 0, true, Map.of(), Purpose.INSPECTION);
+    }
+
+    /** Returns the options of a move, whose subscription ends when the leader changes. */
+    public static SubscriptionOptions forMove() {
+        return new SubscriptionOptions(
+                "move", "move", false, false, 0, true, Map.of("x-cancel-on-ha-failover", true), Purpose.MOVE);
+    }
+}

@@ -95,9 +95,10 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     @Override
-    public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+    public void deadLetter(
+            @Nullable MessageId id, Message message, QueueEvent.Reason reason, long attempts, Runnable onCommitted) {
         isInDeadLetterCall = true;
-        send(new InFlightLetter(id, message, reason, onCommitted));
+        send(new InFlightLetter(id, message, reason, attempts, onCommitted));
         isInDeadLetterCall = false;
     }
 
@@ -155,6 +156,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
                 letter.message,
                 queue,
                 letter.reason,
+                letter.deliveries,
                 currentTarget,
                 services.clock().currentTimeMillis());
         PublishPath path = vhost.publishPath(PublishSource.DEAD_LETTER);
@@ -334,15 +336,22 @@ final class DeadLetterPublisher implements DeadLetterSink {
         private final @Nullable MessageId id;
         private final Message message;
         private final QueueEvent.Reason reason;
+        private final long deliveries;
         private final Runnable onCommitted;
         private int attempts;
         private boolean wasSent;
         private boolean isCaughtUp;
 
-        InFlightLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+        InFlightLetter(
+                @Nullable MessageId id,
+                Message message,
+                QueueEvent.Reason reason,
+                long deliveries,
+                Runnable onCommitted) {
             this.id = id;
             this.message = message;
             this.reason = reason;
+            this.deliveries = deliveries;
             this.onCommitted = onCommitted;
         }
     }

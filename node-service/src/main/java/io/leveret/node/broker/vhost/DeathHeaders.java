@@ -29,6 +29,7 @@ final class DeathHeaders {
     static final String X_DEATH = "x-death";
     private static final String REJECTED = "rejected";
     private static final String COUNT = "count";
+    private static final String ATTEMPTS = "attempts";
 
     private DeathHeaders() {}
 
@@ -55,6 +56,12 @@ final class DeathHeaders {
     /** Converts a message to a dead letter. Unrelated headers keep their original encoding. */
     static DeadLetter toDeadLetter(
             Message message, QueueName queue, Reason cause, DeadLetterTarget target, long nowMillis) {
+        return toDeadLetter(message, queue, cause, 0, target, nowMillis);
+    }
+
+    /** Also records in the entry how often the queue has delivered the message, unless {@code attempts} is 0. */
+    static DeadLetter toDeadLetter(
+            Message message, QueueName queue, Reason cause, long attempts, DeadLetterTarget target, long nowMillis) {
         if (target.isDelay()) {
             return new DeadLetter(DelayHeader.afterDelay(message, target.exchange()), List.of());
         }
@@ -65,7 +72,12 @@ final class DeathHeaders {
         String reason = reasonName(cause);
         List<String> keys = CcHeaders.visibleKeys(message.routingKey(), headers);
         List<Death> deaths = parseDeaths(props, headers);
-        recordDeath(deaths, newEntry(message, queue.value(), reason, keys, props.expiration(), nowMillis));
+        Map<String, @Nullable Object> entry =
+                newEntry(message, queue.value(), reason, keys, props.expiration(), nowMillis);
+        if (attempts > 0) {
+            entry.put(ATTEMPTS, attempts);
+        }
+        recordDeath(deaths, entry);
         changes.put("x-last-death-reason", reason);
         changes.put("x-last-death-queue", queue.value());
         changes.put("x-last-death-exchange", message.exchange());
@@ -183,8 +195,13 @@ final class DeathHeaders {
             if (Objects.equals(entry.get("queue"), existing.get("queue"))
                     && Objects.equals(entry.get("reason"), existing.get("reason"))) {
                 long count = existing.get(COUNT) instanceof Number number ? number.longValue() : 1;
+                Map<String, @Nullable Object> changes = new LinkedHashMap<>();
+                changes.put(COUNT, count + 1);
+                if (entry.containsKey(ATTEMPTS)) {
+                    changes.put(ATTEMPTS, entry.get(ATTEMPTS));
+                }
                 // An existing entry was parsed from the message's headers, so the cast is safe.
-                EncodedValue updated = ((EncodedValue) deaths.remove(i).encoded()).withFields(Map.of(COUNT, count + 1));
+                EncodedValue updated = ((EncodedValue) deaths.remove(i).encoded()).withFields(changes);
                 deaths.add(0, new Death(existing, updated));
                 return;
             }

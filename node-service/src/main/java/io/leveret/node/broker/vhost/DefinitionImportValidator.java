@@ -19,7 +19,7 @@ public final class DefinitionImportValidator {
      */
     public static Optional<String> validate(QueueDefinition queue) {
         Map<String, Object> args = new HashMap<>(queue.arguments());
-        args.keySet().removeAll(queue.type().inapplicableArguments());
+        queue.type().inapplicableArgumentsOf(args).forEach(args::remove);
         return QueueArguments.validate(new QueueDefinition(queue.name(), queue.isDurable(), false, false, args));
     }
 

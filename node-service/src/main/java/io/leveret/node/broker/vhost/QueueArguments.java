@@ -2,6 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -33,12 +34,21 @@ final class QueueArguments {
             PolicyKeys.CACHE_SIZE,
             PolicyKeys.CACHE_TTL);
 
+    /** Not validated, for the same reason. {@link DelayedRetry#warnings} reports invalid values. */
+    private static final List<String> RETRY_ARGUMENTS =
+            PolicyKeys.DELAYED_RETRY.stream().map(key -> "x-" + key).toList();
+
     private QueueArguments() {}
 
     static boolean isKnown(String argument) {
         return argument.equals(DLX_ARGUMENT)
                 || RULES.containsKey(argument)
-                || DEDUPLICATION_ARGUMENTS.contains(argument);
+                || DEDUPLICATION_ARGUMENTS.contains(argument)
+                || RETRY_ARGUMENTS.contains(argument);
+    }
+
+    static boolean hasRetryArguments(QueueDefinition queue) {
+        return RETRY_ARGUMENTS.stream().anyMatch(queue.arguments()::containsKey);
     }
 
     /** Returns an error message if the queue cannot be created. */
@@ -93,8 +103,7 @@ final class QueueArguments {
         if (keyword != null && !type.hasKeyword(keyword)) {
             return Optional.empty(); // an invalid x-queue-type is reported by a later check
         }
-        return args.keySet().stream()
-                .filter(type.inapplicableArguments()::contains)
+        return type.inapplicableArgumentsOf(args).stream()
                 .filter(name -> !name.equals(LOCATOR_ARGUMENT)) // applies to every type, as in RabbitMQ 4
                 .sorted()
                 .findFirst()

@@ -5,6 +5,7 @@ import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
@@ -13,6 +14,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -27,9 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Declares, deletes and opens the queues of one vhost. Thread-safe. */
 final class QueueDeclarations {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueDeclarations.class);
     private static final QueueCounts ZERO_COUNTS = new QueueCounts(0, 0, 0);
     /** Delay before retrying to delete a closed connection's exclusive queues. Not urgent, as no one can use them. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -157,6 +162,7 @@ final class QueueDeclarations {
         if (error.isPresent()) {
             return refused(Kind.PRECONDITION_FAILED, error.get());
         }
+        logRetryWarnings(queue, image);
         CompletionStage<Outcome> submitted = submitter.submit(new DefinitionChange.DeclareQueue(queue, queueOwner));
         if (queueOwner != null) {
             exclusives.trackDeclaration(owner, name, submitted);
@@ -164,6 +170,17 @@ final class QueueDeclarations {
         return submitted.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
                 ? services.queues().whenReady(name).thenApply(ignored -> new DeclaredQueue(name, ZERO_COUNTS))
                 : withCounts(name));
+    }
+
+    /** Reports invalid retry arguments, which cannot be refused because earlier releases accepted them. */
+    private void logRetryWarnings(QueueDefinition queue, DefinitionsImage image) {
+        if (QueueArguments.hasRetryArguments(queue)) {
+            PolicyMatcher matcher = new PolicyMatcher(
+                    image.policies(vhost).values(),
+                    image.operatorPolicies(vhost).values());
+            DelayedRetry.warnings(queue.arguments(), matcher.forQueue(queue).definition())
+                    .forEach(warning -> LOG.warn("queue {}: {}", queue.name(), warning));
+        }
     }
 
     /**
@@ -251,7 +268,7 @@ final class QueueDeclarations {
 
     private CompletionStage<Long> deleteIfAllowed(
             QueueName name, QueueCounts counts, boolean ifUnused, boolean ifEmpty) {
-        if (ifEmpty && counts.ready() > 0) {
+        if (ifEmpty && counts.queued() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
         }
         if (ifUnused && counts.consumers() > 0) {
@@ -259,7 +276,7 @@ final class QueueDeclarations {
         }
         return submitter
                 .submit(new DefinitionChange.DeleteQueue(name))
-                .thenApply(outcome -> counts.ready())
+                .thenApply(outcome -> counts.queued())
                 .exceptionallyCompose(error -> isNotFound(error)
                         ? CompletableFuture.completedFuture(0L)
                         : failed(DefinitionSubmitter.translate(error)));

@@ -421,7 +421,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
 
     /** Requeues all unsettled deliveries. */
     public void recover() {
-        unacked.settleAll((session, from, to) -> settleRange(session, from, to, Settlement.REQUEUE));
+        unacked.settleAll((session, from, to) -> settleRange(session, from, to, Settlement.RETURN));
         channelPrefetch.resumeIfBelowLimit();
     }
 
@@ -443,8 +443,17 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         sessions.forEach(DeliverySession::close);
     }
 
-    public ChannelTimeouts timeouts() {
-        return timeouts;
+    /**
+     * Returns the error that must close the channel if a delivery has timed out, after returning all deliveries. See
+     * {@link ChannelTimeouts#checkForTimeout}.
+     */
+    public @Nullable BrokerException checkForTimeout(long defaultTimeoutMillis) {
+        BrokerException error = timeouts.checkForTimeout(channel.number(), defaultTimeoutMillis);
+        if (error != null) {
+            new ArrayList<>(consumers.all()).forEach(ConsumerSession::cancelAtQueue);
+            unacked.settleAll((session, from, to) -> settleRange(session, from, to, Settlement.RETURN));
+        }
+        return error;
     }
 
     int unackedCount() {

@@ -67,7 +67,13 @@ public enum Feature {
     CONSUMER_CLAIMS("Let consumers keep their unacked messages when a queue's leader changes"),
 
     /** An older node cannot decode a publish that has a deduplication key. */
-    MESSAGE_DEDUPLICATION("Drop publishes whose key a queue has already accepted");
+    MESSAGE_DEDUPLICATION("Drop publishes whose key a queue has already accepted"),
+    /** An older node cannot decode due times, and matches no classic queue to a policy that has a delivery limit. */
+    DELAYED_RETRY("Delay the redelivery of requeued messages"),
+    /** An older node cannot decode a publish that has an accept time. */
+    MESSAGE_AGE("Record when queues accept their messages"),
+    /** An older node cannot store a pause, and would continue to deliver. */
+    QUEUE_PAUSE("Pause and resume the deliveries of a queue");
 
     private final String description;
 

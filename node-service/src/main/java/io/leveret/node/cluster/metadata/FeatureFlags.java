@@ -42,6 +42,11 @@ public record FeatureFlags(ClusterImage image) {
                 .toList();
     }
 
+    /** Whether a member is known to run a release that lacks the feature. False while a new cluster is forming. */
+    public boolean isUnsupported(Feature feature) {
+        return !isEnabled(feature) && nodesLacking(feature).stream().anyMatch(node -> version(node) != null);
+    }
+
     /** Returns the version that the node last ran, or null if it has not announced one. */
     public @Nullable String version(NodeName node) {
         return releaseOf(node).map(InternalState.Release::version).orElse(null);

@@ -4,6 +4,7 @@ import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
+import io.leveret.node.broker.queue.QueueStatistics.Retries;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,16 +61,16 @@ sealed interface LeaderQuery<T> {
 
         @Override
         public ByteBuffer encodeResponse(QueueCounts response) {
-            return ByteBuffer.allocate(20)
+            ByteBuffer out = ByteBuffer.allocate(28)
                     .putLong(response.ready())
                     .putLong(response.unacked())
-                    .putInt(response.consumers())
-                    .flip();
+                    .putInt(response.consumers());
+            return (response.retrying() == 0 ? out : out.putLong(response.retrying())).flip();
         }
 
         @Override
         public QueueCounts decodeResponse(ByteBuffer in) {
-            return new QueueCounts(in.getLong(), in.getLong(), in.getInt());
+            return new QueueCounts(in.getLong(), in.getLong(), in.getInt(), in.hasRemaining() ? in.getLong() : 0);
         }
     }
 
@@ -131,6 +132,10 @@ sealed interface LeaderQuery<T> {
     /** Fetches the statistics shown in listings. */
     record Statistics() implements LeaderQuery<QueueStatistics> {
         private static final int LONG_FIELD_COUNT = 19;
+
+        /** The fields after the consumers, which older releases ignore and do not send. */
+        private static final int TRAILING_FIELD_COUNT = 5;
+
         private static final long NO_TIMESTAMP = Long.MIN_VALUE;
 
         @Override
@@ -150,7 +155,7 @@ sealed interface LeaderQuery<T> {
 
         @Override
         public ByteBuffer encodeResponse(QueueStatistics response) {
-            int size = LONG_FIELD_COUNT * 8 + 4;
+            int size = (LONG_FIELD_COUNT + TRAILING_FIELD_COUNT) * 8 + 4;
             for (ConsumerStatistics consumer : response.consumers()) {
                 size += 12
                         + 3
@@ -167,8 +172,7 @@ sealed interface LeaderQuery<T> {
             out.putLong(response.published()).putLong(response.delivered()).putLong(response.deliveredNoAck());
             out.putLong(response.gets()).putLong(response.getsNoAck());
             out.putLong(response.acked()).putLong(response.redelivered()).putLong(response.idleSinceMillis());
-            Long timestamp = response.headTimestamp();
-            out.putLong(timestamp == null ? NO_TIMESTAMP : timestamp).putLong(response.consumersKeepUp() ? 1 : 0);
+            out.putLong(encodeTime(response.headTimestamp())).putLong(response.consumersKeepUp() ? 1 : 0);
             out.putInt(response.consumers().size());
             for (ConsumerStatistics consumer : response.consumers()) {
                 writeString(out, consumer.consumerId());
@@ -178,7 +182,23 @@ sealed interface LeaderQuery<T> {
                         | (consumer.isActive() ? 4 : 0)));
                 out.putInt(consumer.prefetch());
             }
+            Retries retries = response.retries();
+            out.putLong(encodeTime(response.oldestMessageMillis()));
+            out.putLong(retries.count()).putLong(retries.bytes());
+            out.putLong(encodeTime(retries.nextDueMillis())).putLong(encodeTime(retries.lastDueMillis()));
             return out.flip();
+        }
+
+        private static long encodeTime(@Nullable Long time) {
+            return time == null ? NO_TIMESTAMP : time;
+        }
+
+        private static @Nullable Long decodeTime(long value) {
+            return value == NO_TIMESTAMP ? null : value;
+        }
+
+        private static Retries readRetries(ByteBuffer in) {
+            return new Retries(in.getLong(), in.getLong(), decodeTime(in.getLong()), decodeTime(in.getLong()));
         }
 
         @Override
@@ -214,9 +234,11 @@ sealed interface LeaderQuery<T> {
                     values[14],
                     values[15],
                     values[16],
-                    values[17] == NO_TIMESTAMP ? null : values[17],
+                    decodeTime(values[17]),
                     values[18] != 0,
-                    consumers);
+                    consumers,
+                    in.hasRemaining() ? decodeTime(in.getLong()) : null,
+                    in.hasRemaining() ? readRetries(in) : Retries.NONE);
         }
 
         private static void writeString(ByteBuffer out, String text) {

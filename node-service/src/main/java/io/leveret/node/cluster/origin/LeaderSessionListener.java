@@ -18,8 +18,8 @@ interface LeaderSessionListener {
 
     void onDelivery(LeaderSession session, long number, Message message, boolean isRedelivered);
 
-    /** Reports the message id of a delivery. Delivery number 0 marks the end of the ids of earlier deliveries. */
-    void onMessageId(LeaderSession session, long number, long epoch, long index);
+    /** Reports the id and requeue count of a delivered message. Number 0 marks the end of the earlier deliveries. */
+    void onMessageId(LeaderSession session, long number, long epoch, long index, long requeueCount);
 
     /** See {@link io.leveret.node.broker.queue.Subscriber#onClaimable}. */
     void onClaimable(LeaderSession session, boolean isActive);

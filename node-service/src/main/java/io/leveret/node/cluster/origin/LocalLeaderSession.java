@@ -105,7 +105,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     public void requestMessageIds() {
         withSubscription(target -> {
             target.requestMessageIds();
-            runOnOrigin(() -> listener.onMessageId(this, 0, 0, 0));
+            runOnOrigin(() -> listener.onMessageId(this, 0, 0, 0, 0));
         });
     }
 
@@ -203,8 +203,8 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
-    public void onMessageId(long number, long epoch, long index) {
-        listener.onMessageId(this, number, epoch, index);
+    public void onMessageId(long number, long epoch, long index, long requeueCount) {
+        listener.onMessageId(this, number, epoch, index, requeueCount);
     }
 
     @Override

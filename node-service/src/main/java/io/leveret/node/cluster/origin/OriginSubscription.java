@@ -120,7 +120,14 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     SubscriptionOptions options() {
         return isCancelled
                 ? new SubscriptionOptions(
-                        options.consumerId(), options.consumerTag(), options.isNoAck(), false, 0, true, Map.of())
+                        options.consumerId(),
+                        options.consumerTag(),
+                        options.isNoAck(),
+                        false,
+                        0,
+                        true,
+                        Map.of(),
+                        options.purpose())
                 : options;
     }
 
@@ -328,7 +335,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         lastDeliveryNumber = deliveryOffset + number;
         if (isCancelled && !options.isNoAck()) {
             // The leader has already requeued this delivery.
-            track(lastDeliveryNumber, lastDeliveryNumber, Settlement.REQUEUE);
+            track(lastDeliveryNumber, lastDeliveryNumber, null);
             return;
         }
         isGetDelivered = !pendingGets.isEmpty();
@@ -340,12 +347,12 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     @Override
-    public void onMessageId(LeaderSession source, long number, long epoch, long index) {
+    public void onMessageId(LeaderSession source, long number, long epoch, long index, long requeueCount) {
         if (source != session) {
             return;
         }
         if (number != 0) {
-            tracker().onMessageId(deliveryOffset + number, epoch, index);
+            tracker().onMessageId(deliveryOffset + number, epoch, index, requeueCount);
             return;
         }
         tracker().onIdsReceived();
@@ -407,7 +414,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return tracker == null ? 0 : tracker.collectIds(from, to, builder);
     }
 
-    private void track(long from, long to, Settlement settlement) {
+    private void track(long from, long to, @Nullable Settlement settlement) {
         if (tracker != null) {
             tracker.settle(from, to, settlement);
         }
@@ -469,7 +476,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     @Override
     public void returnUndelivered(long number) {
-        track(number, number, Settlement.REQUEUE);
+        track(number, number, null);
         if (session != null && number > deliveryOffset) {
             session.returnUndelivered(number - deliveryOffset);
         }

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -94,7 +95,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             case RemoteFrame.REQUEST_MESSAGE_IDS:
                 return ifOpen(target -> {
                     target.requestMessageIds();
-                    send(RemoteFrame.messageId(sessionId, 0, 0, 0));
+                    send(RemoteFrame.messageId(sessionId, 0, 0, 0, QueueSettings.NOT_COUNTED));
                 });
             case RemoteFrame.RETURN_UNDELIVERED:
                 long number = in.getLong();
@@ -249,8 +250,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     @Override
-    public void onMessageId(long number, long messageEpoch, long index) {
-        send(RemoteFrame.messageId(sessionId, number, messageEpoch, index));
+    public void onMessageId(long number, long messageEpoch, long index, long requeueCount) {
+        send(RemoteFrame.messageId(sessionId, number, messageEpoch, index, requeueCount));
     }
 
     @Override

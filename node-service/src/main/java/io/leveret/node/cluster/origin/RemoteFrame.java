@@ -3,9 +3,11 @@ package io.leveret.node.cluster.origin;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import java.nio.BufferUnderflowException;
@@ -59,9 +61,14 @@ final class RemoteFrame {
     static final int HEAD_BYTES = 9;
     private static final int NEEDS_MESSAGE_IDS = 8;
     private static final int HAS_CLAIM = 16;
+
+    /** The position of the two bits for a subscription's purpose, which older releases ignore. */
+    private static final int PURPOSE_SHIFT = 5;
+
     private static final int IS_PERSISTENT = 1;
     private static final int IS_FLAGGED = 2;
-    private static final Settlement[] SETTLEMENTS = Settlement.values();
+    private static final Settlement[] SETTLEMENTS = {Settlement.ACK, Settlement.REQUEUE, Settlement.REJECT};
+    private static final Purpose[] PURPOSES = Purpose.values();
     private static final CancelReason[] REASONS = CancelReason.values();
 
     private RemoteFrame() {}
@@ -74,16 +81,17 @@ final class RemoteFrame {
         return allocate(type, sessionId, 8).putLong(number).flip();
     }
 
+    /** Encodes a return as a requeue with a further byte, which older releases ignore. */
     static ByteBuffer settle(long sessionId, long from, long to, Settlement settlement) {
-        return allocate(SETTLE, sessionId, 17)
-                .putLong(from)
-                .putLong(to)
-                .put((byte) settlement.ordinal())
-                .flip();
+        ByteBuffer out = allocate(SETTLE, sessionId, 18).putLong(from).putLong(to);
+        return settlement == Settlement.RETURN
+                ? out.put((byte) Settlement.REQUEUE.ordinal()).put((byte) 1).flip()
+                : out.put((byte) settlement.ordinal()).flip();
     }
 
     static Settlement readSettlement(ByteBuffer in) {
-        return byOrdinal(SETTLEMENTS, in.get());
+        Settlement settlement = byOrdinal(SETTLEMENTS, in.get());
+        return settlement == Settlement.REQUEUE && in.hasRemaining() && in.get() == 1 ? Settlement.RETURN : settlement;
     }
 
     static ByteBuffer cancelled(long sessionId, CancelReason reason) {
@@ -128,7 +136,8 @@ final class RemoteFrame {
                 | (options.isExclusive() ? 2 : 0)
                 | (options.isPassive() ? 4 : 0)
                 | (request.needsMessageIds() ? NEEDS_MESSAGE_IDS : 0)
-                | (request.claim() != null ? HAS_CLAIM : 0)));
+                | (request.claim() != null ? HAS_CLAIM : 0)
+                | options.purpose().ordinal() << PURPOSE_SHIFT));
         out.putInt(options.prefetch()).putInt(priority(options.arguments()));
         return writeString(writeString(out, id), tag).put(claim.view()).flip();
     }
@@ -150,18 +159,19 @@ final class RemoteFrame {
         String id = readString(in);
         String tag = readString(in);
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
+        Purpose purpose = byOrdinal(PURPOSES, flags >> PURPOSE_SHIFT & 3);
         SubscriptionOptions options = new SubscriptionOptions(
-                id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments);
+                id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments, purpose);
         Claim claim = (flags & HAS_CLAIM) != 0 ? Claim.read(new RecordReader(readBytes(in, in.remaining()))) : null;
         return new SubscribeRequest(options, (flags & NEEDS_MESSAGE_IDS) != 0, claim);
     }
 
-    static ByteBuffer messageId(long sessionId, long number, long epoch, long index) {
-        return allocate(MESSAGE_ID, sessionId, 24)
+    static ByteBuffer messageId(long sessionId, long number, long epoch, long index, long requeueCount) {
+        ByteBuffer out = allocate(MESSAGE_ID, sessionId, 32)
                 .putLong(number)
                 .putLong(epoch)
-                .putLong(index)
-                .flip();
+                .putLong(index);
+        return (requeueCount == QueueSettings.NOT_COUNTED ? out : out.putLong(requeueCount)).flip();
     }
 
     /** Encodes the head of a delivery frame. The message's properties and body follow in two separate buffers. */

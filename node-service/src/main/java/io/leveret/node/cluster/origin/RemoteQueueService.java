@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -246,7 +247,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 long deliveryNumber = in.getLong();
                 long messageEpoch = in.getLong();
                 long index = in.getLong();
-                return () -> listener.onMessageId(session, deliveryNumber, messageEpoch, index);
+                long requeueCount = in.hasRemaining() ? in.getLong() : QueueSettings.NOT_COUNTED;
+                return () -> listener.onMessageId(session, deliveryNumber, messageEpoch, index, requeueCount);
             case RemoteFrame.CLAIMABLE:
                 boolean isActive = in.getLong() != 0;
                 return () -> listener.onClaimable(session, isActive);

@@ -10,7 +10,7 @@ import io.leveret.node.runtime.SerialExecutor;
 public interface DeadLetterSinkFactory {
     /** Drops all dead letters. */
     DeadLetterSinkFactory DISCARDING =
-            (queue, source, executor) -> (id, message, reason, onCommitted) -> executor.execute(onCommitted);
+            (queue, source, executor) -> (id, message, reason, attempts, onCommitted) -> executor.execute(onCommitted);
 
     /** Creates a sink, which is called on the queue's executor and runs its commit callbacks there. */
     DeadLetterSink create(QueueName queue, DeadLetterSource source, SerialExecutor executor);

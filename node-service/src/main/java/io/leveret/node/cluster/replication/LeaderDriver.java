@@ -85,9 +85,9 @@ public final class LeaderDriver {
     public void updateServingState() {
         core.setRefusingPublishes(isPaused || !plannedMove.mayPublish());
         if (isPaused || mode != QueueMode.SERVING || !plannedMove.mayDeliver() || isDeliveryStopped.getAsBoolean()) {
-            queue.pause();
+            queue.stopServing();
         } else {
-            queue.resume();
+            queue.startServing();
         }
     }
 

@@ -77,9 +77,13 @@ public final class LeaderTotals {
         return new DeadLetterSink() {
             @Override
             public void deadLetter(
-                    @Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+                    @Nullable MessageId id,
+                    Message message,
+                    QueueEvent.Reason reason,
+                    long attempts,
+                    Runnable onCommitted) {
                 deadLettered.get(reason.ordinal()).increment();
-                sink.deadLetter(id, message, reason, () -> {
+                sink.deadLetter(id, message, reason, attempts, () -> {
                     deadLettersConfirmed.increment();
                     onCommitted.run();
                 });

@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.Inheritance;
@@ -165,6 +166,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             core.enableEviction(context.eviction);
         }
         restoreHandler.start();
+        queue.pauseUntil(policy.pausedUntilMillis());
+        queue.setRecordingAge(policy.recordsAge());
         driver.start(context.isPaused(), policy.duplicates());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
         if (!core.placement().isOpened() && queue.beginClaimWait()) {
@@ -210,6 +213,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         core.configure(policy.replication());
         restoreHandler.configure(policy.queue());
         queue.configure(policy.duplicates());
+        queue.pauseUntil(policy.pausedUntilMillis());
+        queue.setRecordingAge(policy.recordsAge());
         driver.configure(policy.mode());
         autoDelete.configure(policy.mode());
     }
@@ -316,7 +321,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     /** Whether no client waits for the record, so that it may share a frame and an fsync with the next publish. */
     private static boolean isDeferrable(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
-                && (queued.event() instanceof QueueEvent.Requeued
+                && ((queued.event() instanceof QueueEvent.Requeued requeued
+                                && requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED)
                         || (queued.event() instanceof QueueEvent.Settled settled
                                 && settled.reason() == QueueEvent.Reason.ACKED));
     }

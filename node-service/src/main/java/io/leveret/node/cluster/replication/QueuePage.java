@@ -6,6 +6,7 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public record QueuePage(
     }
 
     private static CompletionStage<QueuePage> readOnExecutor(LocalReplica replica, Cursor start) {
-        LiveMessages live = liveMessages(replica, start);
+        LiveMessages live = queueState(replica, start).live();
         MessageId until = Collections.min(List.of(start.until, replica.state().end()));
         List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
@@ -72,11 +73,12 @@ public record QueuePage(
         }
         CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);
         Cursor boundedCursor = new Cursor(start.incarnation, start.epoch, start.after, until);
-        return pendingRead.thenApply(copies -> of(selected, copies, liveMessages(replica, start), boundedCursor));
+        return pendingRead.thenApply(copies -> of(selected, copies, queueState(replica, start), boundedCursor));
     }
 
     /** Builds a page. If the journal moved a message during the read, the page ends there and the next one retries. */
-    private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, LiveMessages live, Cursor start) {
+    private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, QueueState state, Cursor start) {
+        LiveMessages live = state.live();
         Map<MessageId, Message> byId = copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
         List<SavedMessage> messages = new ArrayList<>();
         MessageId lastId = start.after;
@@ -84,7 +86,7 @@ public record QueuePage(
             Message message = byId.get(entry.id());
             LiveMessage current = live.get(entry.id());
             if (message != null) {
-                messages.add(new SavedMessage(message, entry.expiresAtMillis()));
+                messages.add(new SavedMessage(message, entry.expiresAtMillis(), state.requeues(entry.id())));
             } else if (current != null && current.position() != entry.position()) {
                 break;
             } else if (current != null) {
@@ -96,11 +98,11 @@ public record QueuePage(
         return new QueuePage(messages, new Cursor(start.incarnation, start.epoch, lastId, start.until));
     }
 
-    private static LiveMessages liveMessages(LocalReplica replica, Cursor cursor) {
+    private static QueueState queueState(LocalReplica replica, Cursor cursor) {
         if (replica.leadership(cursor.epoch) == null) {
             throw leaderChanged();
         }
-        return replica.state().queue().live();
+        return replica.state().queue();
     }
 
     private static QueueUnavailableException leaderChanged() {

@@ -14,20 +14,38 @@ import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import org.jspecify.annotations.Nullable;
 
-/** A queue's effective settings, derived from its arguments and its policy. */
+/**
+ * A queue's effective settings, derived from its arguments and its policy.
+ *
+ * @param pausedUntilMillis the end of an operator's pause: 0 without a pause, {@link Long#MAX_VALUE} if it has no end
+ */
 record QueuePolicy(
-        QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode, DuplicateSettings duplicates) {
+        QueueSettings queue,
+        LeaderSettings replication,
+        boolean isLazy,
+        QueueMode mode,
+        DuplicateSettings duplicates,
+        boolean recordsAge,
+        long pausedUntilMillis) {
     /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
-        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates);
+        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates, recordsAge, pausedUntilMillis);
+    }
+
+    QueuePolicy withPausedUntil(long millis) {
+        return new QueuePolicy(queue, replication, isLazy, mode, duplicates, recordsAge, millis);
     }
 
     /** Returns a copy without the settings whose feature flags are disabled. */
     QueuePolicy limitedTo(FeatureFlags flags) {
+        // Due times are replicated along with the claims. Until then, only the leader knows them.
+        boolean mayClaim = flags.isEnabled(Feature.CONSUMER_CLAIMS)
+                && (queue.retry() == null || flags.isEnabled(Feature.DELAYED_RETRY));
         DuplicateSettings supported = new DuplicateSettings(
-                flags.isEnabled(Feature.CONSUMER_CLAIMS) ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
+                mayClaim ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
                 flags.isEnabled(Feature.MESSAGE_DEDUPLICATION) ? duplicates.deduplication() : null);
-        return new QueuePolicy(queue, replication, isLazy, mode, supported);
+        return new QueuePolicy(
+                queue, replication, isLazy, mode, supported, flags.isEnabled(Feature.MESSAGE_AGE), pausedUntilMillis);
     }
 
     static QueueMode modeOf(VhostReplicationState.Role role) {
@@ -48,7 +66,9 @@ record QueuePolicy(
                 QueueMode.SERVING,
                 new DuplicateSettings(
                         DuplicateSettings.Claims.of(definition, policy.definition()),
-                        Deduplication.of(definition.arguments(), policy.definition())));
+                        Deduplication.of(definition.arguments(), policy.definition())),
+                true,
+                0);
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {

@@ -68,7 +68,7 @@ final class RestoreHandler {
             queue.restore(page.messages().get((int) index), RestorePublishIds.of(page.restoreId(), ++restoredCount));
         }
         QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
-        Progress progress = new Progress(restoredCount, counts.ready() + counts.unacked());
+        Progress progress = new Progress(restoredCount, counts.messages());
         pending.add(new PendingPage(core.state().end(), progress, future));
     }
 

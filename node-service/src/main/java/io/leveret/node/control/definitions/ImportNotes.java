@@ -2,6 +2,7 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
@@ -40,9 +41,9 @@ final class ImportNotes {
 
     /** @param image the definitions, including the policies of the file */
     void checkQueue(ImportEntry entry, QueueDefinition queue, DefinitionsImage image) {
+        List<String> inapplicable = queue.type().inapplicableArgumentsOf(queue.arguments());
         for (String name : queue.arguments().keySet()) {
-            if (QUORUM_ONLY_ARGUMENTS.contains(name)
-                    && queue.type().inapplicableArguments().contains(name)) {
+            if (QUORUM_ONLY_ARGUMENTS.contains(name) && inapplicable.contains(name)) {
                 entry.addDifference(IneffectiveSettings.warning(name, "this is not a quorum queue"));
             } else {
                 checkArgument(
@@ -51,8 +52,13 @@ final class ImportNotes {
                         DefinitionImportValidator.isKnownQueueArgument(name) || name.equals(PURPOSE_ARGUMENT));
             }
         }
-        if (isFromRabbitMq4 && queue.type().countsDeliveries() && !entry.isOmitted()) {
-            checkQuorumDefaults(entry, queue, matchers.forQueue(image, queue).definition());
+        if (entry.isOmitted()) {
+            return;
+        }
+        Map<String, Object> policy = matchers.forQueue(image, queue).definition();
+        DelayedRetry.warnings(queue.arguments(), policy).forEach(entry::addDifference);
+        if (isFromRabbitMq4 && queue.type().countsDeliveries()) {
+            checkQuorumDefaults(entry, queue, policy);
         }
     }
 

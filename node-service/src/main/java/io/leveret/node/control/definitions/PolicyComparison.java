@@ -133,10 +133,10 @@ final class PolicyComparison {
             if (!candidate.equals(group.local.get(candidate.name()))) {
                 return "'" + candidate.name() + "' cannot be imported. Correct it first";
             }
-            for (String key : candidate.definition().keySet()) {
-                if (type.inapplicablePolicyKeys().contains(key)) {
-                    return "Leveret skips a policy with " + key + " for " + type.keyword() + " queues. Remove that key";
-                }
+            List<String> skipped = type.inapplicableKeysOf(candidate.definition());
+            if (!skipped.isEmpty()) {
+                return "Leveret skips a policy with " + skipped.get(0) + " for " + type.keyword()
+                        + " queues. Remove that key";
             }
         }
         if (localPolicy == null || !localPolicy.equals(group.source.find(localPolicy.name()))) {

@@ -6,6 +6,7 @@ import static io.leveret.model.definition.ParameterDefinition.VHOST_LIMITS;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
@@ -76,6 +77,7 @@ final class SettingsImportPlanner {
     private void planPolicy(ImportEntry entry) {
         PolicyDefinition policy =
                 PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), entry.json(), false);
+        checkRetrySupported(policy);
         notes.checkPolicyKeys(entry, policy);
         plan.add(entry, new DefinitionChange.PutPolicy(policy));
     }
@@ -90,6 +92,9 @@ final class SettingsImportPlanner {
         ParameterDefinition parameter = readParameter(entry, vhost, component);
         if (ShovelReader.needsFeatureFlag(parameter)) {
             requireFeature(Feature.LOCAL_SHOVELS, "a shovel with settings of RabbitMQ 4");
+        }
+        if (component.equals(OPERATOR_POLICY)) {
+            checkRetrySupported(RuntimeParameters.asPolicy(parameter));
         }
         plan.add(entry, RuntimeParameters.putChange(parameter));
         if (component.equals(OPERATOR_POLICY)) {
@@ -114,6 +119,13 @@ final class SettingsImportPlanner {
         }
         Creator author = resolveAuthor(entry, plan.image().parameter(vhost, component, name));
         return RuntimeParameters.parse(vhost, component, name, value, author);
+    }
+
+    /** Does not insist on the flag, because a new cluster loads its definitions before it has enabled any. */
+    private void checkRetrySupported(PolicyDefinition policy) {
+        if (DelayedRetry.needsFeatureFlag(policy) && flags.isUnsupported(Feature.DELAYED_RETRY)) {
+            requireFeature(Feature.DELAYED_RETRY, "a policy with delayed retry");
+        }
     }
 
     private void requireFeature(Feature feature, String subject) {

@@ -87,7 +87,7 @@ public final class MemoryQueue implements QueueHandle {
                             throw new IllegalStateException("bodies stay in memory");
                         },
                         DeliveryMemory.standalone(),
-                        (id, message, why, committed) -> committed.run(),
+                        (id, message, why, attempts, committed) -> committed.run(),
                         new KeyMemory(0),
                         Inheritance.unknown(MessageId.ZERO),
                         end),

@@ -98,7 +98,7 @@ class DeadLetterRouterTest {
     }
 
     private void die(DeadLetterSink sink, Message message, Reason why) {
-        sink.deadLetter(new MessageId(1, 1), message, why, () -> committed.add("committed"));
+        sink.deadLetter(new MessageId(1, 1), message, why, 0, () -> committed.add("committed"));
     }
 
     private Message last() {

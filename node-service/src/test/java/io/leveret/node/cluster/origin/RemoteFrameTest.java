@@ -86,7 +86,7 @@ class RemoteFrameTest {
 
     @Test
     void answersAreDecodedAsTheyWereEncoded() {
-        QueueCounts counts = new QueueCounts(5, 6, 7);
+        QueueCounts counts = new QueueCounts(5, 6, 7, 8);
         assertThat(new LeaderQuery.Counts().decodeResponse(new LeaderQuery.Counts().encodeResponse(counts)))
                 .isEqualTo(counts);
         QueueStatistics statistics = new QueueStatistics(
@@ -109,9 +109,26 @@ class RemoteFrameTest {
                 17,
                 18L,
                 true,
-                List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)));
+                List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)),
+                19L,
+                new QueueStatistics.Retries(20, 21, 22L, 23L));
         assertThat(new LeaderQuery.Statistics().decodeResponse(new LeaderQuery.Statistics().encodeResponse(statistics)))
                 .isEqualTo(statistics);
+
+        ByteBuffer encoded = new LeaderQuery.Statistics().encodeResponse(statistics);
+        QueueStatistics ofOlderRelease =
+                new LeaderQuery.Statistics().decodeResponse(encoded.limit(encoded.limit() - 5 * Long.BYTES));
+        assertThat(ofOlderRelease.oldestMessageMillis()).isNull();
+        assertThat(ofOlderRelease.retries()).isEqualTo(QueueStatistics.Retries.NONE);
+    }
+
+    @Test
+    void anOlderReleaseReadsAReturnAsARequeue() {
+        ByteBuffer frame = RemoteFrame.settle(1, 2, 3, Settlement.RETURN).position(RemoteFrame.HEAD_BYTES + 16);
+
+        assertThat(RemoteFrame.readSettlement(frame.duplicate())).isEqualTo(Settlement.RETURN);
+        assertThat(RemoteFrame.readSettlement(frame.limit(frame.position() + 1)))
+                .isEqualTo(Settlement.REQUEUE);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
@@ -9,26 +10,34 @@ import org.jspecify.annotations.Nullable;
  * to synchronise. Deterministic. Owned by the queue's executor.
  *
  * <pre>
- * auxiliary = reserved(1) [epoch upTo sinceEpoch counts] keys
- * counts    = count (id length−1 requeues)…
+ * auxiliary = flags(1) [epoch upTo sinceEpoch counts] keys [times]
+ * flags     = 1 has a reservation, 2 has due times and accept times
+ * counts    = count (id length−1 requeues [dueAtMillis])…
  * keys      = count (digest(16) id expiresAtMillis)…
+ * times     = count (id millis)…
  * </pre>
  */
 public final class AuxiliaryState {
+    private static final int HAS_RESERVATION = 1;
+    private static final int HAS_TIMES = 2;
+
     final KeyWindow keys;
     final RequeueCounts requeueCounts;
+    final AcceptTimes acceptTimes;
 
     @Nullable
     Reservation reservation;
 
     public AuxiliaryState() {
-        this(null, new RequeueCounts(), new KeyWindow());
+        this(null, new RequeueCounts(), new KeyWindow(), new AcceptTimes());
     }
 
-    private AuxiliaryState(@Nullable Reservation reservation, RequeueCounts requeueCounts, KeyWindow keys) {
+    private AuxiliaryState(
+            @Nullable Reservation reservation, RequeueCounts requeueCounts, KeyWindow keys, AcceptTimes acceptTimes) {
         this.reservation = reservation;
         this.requeueCounts = requeueCounts;
         this.keys = keys;
+        this.acceptTimes = acceptTimes;
     }
 
     /**
@@ -36,28 +45,41 @@ public final class AuxiliaryState {
      * requeue counts are local to the leader.
      */
     public boolean isEmpty() {
-        return reservation == null && keys.size() == 0;
+        return reservation == null && keys.size() == 0 && acceptTimes.isEmpty();
     }
 
     public AuxiliaryState copy() {
-        return new AuxiliaryState(
-                reservation, reservation == null ? new RequeueCounts() : requeueCounts.copy(), keys.copy());
+        RequeueCounts counts = reservation == null ? new RequeueCounts() : requeueCounts.copy();
+        return new AuxiliaryState(reservation, counts, keys.copy(), acceptTimes.copy());
     }
 
     public void write(RecordWriter out) {
-        out.putFlag(reservation != null);
+        boolean hasTimes = requeueCounts.hasDueTimes() || !acceptTimes.isEmpty();
+        out.putByte((reservation != null ? HAS_RESERVATION : 0) | (hasTimes ? HAS_TIMES : 0));
         if (reservation != null) {
             out.putVarint(reservation.epoch());
             out.putId(reservation.upTo());
             out.putVarint(reservation.sinceEpoch());
-            requeueCounts.write(out);
+            requeueCounts.write(out, hasTimes);
         }
         keys.write(out);
+        if (hasTimes) {
+            acceptTimes.write(out);
+        }
     }
 
     public static AuxiliaryState read(RecordReader in) {
-        Reservation reservation = in.getFlag() ? new Reservation(in.getVarint(), in.getId(), in.getVarint()) : null;
+        int flags = in.getByte();
+        if ((flags & ~(HAS_RESERVATION | HAS_TIMES)) != 0) {
+            throw CodecException.unknown("unknown flags", flags);
+        }
+        boolean hasTimes = (flags & HAS_TIMES) != 0;
+        Reservation reservation =
+                (flags & HAS_RESERVATION) != 0 ? new Reservation(in.getVarint(), in.getId(), in.getVarint()) : null;
         return new AuxiliaryState(
-                reservation, reservation == null ? new RequeueCounts() : RequeueCounts.read(in), KeyWindow.read(in));
+                reservation,
+                reservation == null ? new RequeueCounts() : RequeueCounts.read(in, hasTimes),
+                KeyWindow.read(in),
+                hasTimes ? AcceptTimes.read(in) : new AcceptTimes());
     }
 }

@@ -3,12 +3,13 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 
 /**
  * The leader's side of claims, by which consumers keep their unacked messages in a leader change. See
  * docs/internals/replication.md, "Claims".
  *
- * <p>A claim only takes messages that are ready. It is therefore safe at any time: if a message has gone to another
+ * <p>A claim takes no unacked message. It is therefore safe at any time: if a message has gone to another
  * consumer meanwhile, the claimant's settlement of it is ignored. Owned by the queue's executor.
  */
 final class ClaimHandler {
@@ -72,8 +73,10 @@ final class ClaimHandler {
         if (!acceptsClaims()) {
             return;
         }
-        settle(claim.acked(), Settlement.ACK);
-        settle(claim.rejected(), Settlement.REJECT);
+        Purpose purpose = subscription.options().purpose();
+        claim.requeued().forEach(requeue -> settlements.repeat(requeue, purpose));
+        settle(claim.acked(), Settlement.ACK, purpose);
+        settle(claim.rejected(), Settlement.REJECT, purpose);
         UnsettledDeliveries held = claim.held();
         for (int slot = held.slotOf(1); slot < held.end(); slot++) {
             if (held.isUnsettled(slot) && readySet.take(held.epoch(slot), held.index(slot))) {
@@ -86,13 +89,13 @@ final class ClaimHandler {
         }
     }
 
-    private void settle(IdRangeSet ids, Settlement settlement) {
+    private void settle(IdRangeSet ids, Settlement settlement, Purpose purpose) {
         IdRangeSet present = live.filterPresent(ids);
         for (int range = 0; range < present.rangeCount(); range++) {
             long epoch = present.epoch(range);
             for (long index = present.firstIndex(range); index <= present.lastIndex(range); index++) {
                 if (readySet.take(epoch, index)) {
-                    settlements.settle(epoch, index, settlement);
+                    settlements.settle(epoch, index, settlement, purpose);
                 }
             }
         }

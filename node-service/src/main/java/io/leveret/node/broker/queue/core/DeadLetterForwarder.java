@@ -79,7 +79,7 @@ final class DeadLetterForwarder {
 
     private MessageId nextFloorEvent = MessageId.ZERO;
 
-    private record PendingDeadLetter(MessageId id, QueueEvent.Reason reason) {}
+    private record PendingDeadLetter(MessageId id, QueueEvent.Reason reason, long attempts) {}
 
     /** A dead letter and the bytes reserved for it. */
     private record ReservedDeadLetter(PendingDeadLetter pending, long bytes) {}
@@ -126,8 +126,8 @@ final class DeadLetterForwarder {
     }
 
     /** Queues a message for dead-lettering. The caller has already marked it as unacked. */
-    void add(long epoch, long index, QueueEvent.Reason reason) {
-        waiting.add(new PendingDeadLetter(new MessageId(epoch, index), reason));
+    void add(long epoch, long index, QueueEvent.Reason reason, long attempts) {
+        waiting.add(new PendingDeadLetter(new MessageId(epoch, index), reason, attempts));
     }
 
     /**
@@ -138,7 +138,7 @@ final class DeadLetterForwarder {
         int bytes = message.memoryBytes();
         if (inFlightRefused < MAX_REFUSED && tryReserveRefused(bytes)) {
             inFlightRefused++;
-            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> onRefusedCommitted(bytes));
+            sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, 0, () -> onRefusedCommitted(bytes));
         } else {
             sink.onRefusedPublishDropped();
         }
@@ -327,8 +327,9 @@ final class DeadLetterForwarder {
     private void forward(ReservedDeadLetter reserved, Message message) {
         inFlight++;
         addActive(reserved.bytes());
-        MessageId id = reserved.pending().id();
-        sink.deadLetter(id, message, reserved.pending().reason(), () -> onCommitted(id, reserved.bytes()));
+        PendingDeadLetter letter = reserved.pending();
+        sink.deadLetter(
+                letter.id, message, letter.reason, letter.attempts, () -> onCommitted(letter.id, reserved.bytes()));
     }
 
     private void onCommitted(MessageId id, long reservedBytes) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives the dead letters of a queue. Called on the queue's executor. */
 public interface DeadLetterSink {
     /** Placeholder for queues without a dead-letter exchange, which never publish to it. */
-    DeadLetterSink NONE = (id, message, reason, onCommitted) -> {
+    DeadLetterSink NONE = (id, message, reason, attempts, onCommitted) -> {
         throw new IllegalStateException("a dead letter of a queue without dead-letter exchange");
     };
 
@@ -17,10 +17,12 @@ public interface DeadLetterSink {
      * {@code onCommitted} has run. A crash in between repeats the publish, which the target deduplicates by id.
      *
      * @param id the message's id in its queue; null for a refused publish that was never enqueued
+     * @param attempts how often a queue with delayed retry has delivered the message, otherwise 0
      * @param onCommitted run exactly once on the queue's executor, possibly during this call, when all targets have
      *     committed or there are none
      */
-    void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted);
+    void deadLetter(
+            @Nullable MessageId id, Message message, QueueEvent.Reason reason, long attempts, Runnable onCommitted);
 
     /**
      * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The target

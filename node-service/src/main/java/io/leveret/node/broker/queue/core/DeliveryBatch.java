@@ -18,7 +18,7 @@ final class DeliveryBatch implements Runnable {
     private final Consumer<DeliveryBatch> onDelivered;
     private final List<Message> messages = new ArrayList<>();
     private final LongList numbers = new LongList();
-    /** Message ids as pairs of epoch and index. Covers only the messages added since the first {@link #setNextId}. */
+    /** The epoch, index and requeue count of each message that was added since the first {@link #setNextId}. */
     private @Nullable LongList ids;
 
     private long bytes;
@@ -39,7 +39,7 @@ final class DeliveryBatch implements Runnable {
     }
 
     /** Sets the id of the next message to be added. Once called, it must be called for each later message. */
-    void setNextId(long epoch, long index) {
+    void setNextId(long epoch, long index, long requeueCount) {
         LongList idList = ids;
         if (idList == null) {
             idList = new LongList();
@@ -47,6 +47,7 @@ final class DeliveryBatch implements Runnable {
         }
         idList.add(epoch);
         idList.add(index);
+        idList.add(requeueCount);
     }
 
     int count() {
@@ -63,9 +64,10 @@ final class DeliveryBatch implements Runnable {
         for (int i = 0; i < messages.size(); i++) {
             long number = numbers.get(i);
             // The list may hold ids for only the last messages of the batch, so align it with the end.
-            int idOffset = ids == null ? -1 : 2 * i - (2 * messages.size() - ids.size());
+            int idOffset = ids == null ? -1 : 3 * i - (3 * messages.size() - ids.size());
             if (ids != null && idOffset >= 0) {
-                subscriber.onMessageId(Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1));
+                subscriber.onMessageId(
+                        Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1), ids.get(idOffset + 2));
             }
             subscriber.deliver(Math.abs(number), messages.get(i), number < 0);
         }

@@ -3,60 +3,81 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * Counts how often consumers have requeued each message of a quorum queue, with one event per batch and count. The
- * count is delivered in the {@code x-delivery-count} header, as in RabbitMQ. A redelivery does not wait for that event,
- * so a failover may lose the last increments. Owned by the queue's executor.
+ * Records how often each message has been requeued, with one event per batch and state. The count is delivered in the
+ * {@code x-delivery-count} header, as in RabbitMQ. A redelivery does not wait for that event: if it is lost in a
+ * failover, the consumer's {@link Claim} repeats it. Owned by the queue's executor.
  */
 final class DeliveryCounter {
     private static final String HEADER = "x-delivery-count";
 
+    /** RabbitMQ 4.3 counts only some requeues in {@link #HEADER}, and all of them in this header. */
+    private static final String ACQUIRED_HEADER = "x-acquired-count";
+
     private final QueueState state;
     private final QueueLog log;
-    /** The messages that were requeued in this batch, by their new count. */
-    private final Map<Long, IdRangeSetBuilder> pending = new TreeMap<>();
+
+    /** The messages whose states have changed in this batch. */
+    private final IdRangeSetBuilder changedIds = new IdRangeSetBuilder();
+
+    private boolean isCounting;
+    private boolean sendsAcquiredCount;
 
     DeliveryCounter(QueueState state, QueueLog log) {
         this.state = state;
         this.log = log;
     }
 
-    /** Records that a consumer has requeued the message, and returns the new count. */
-    long increment(long epoch, long index) {
-        long count = state.requeueCounts().get(epoch, index) + 1;
-        pending.computeIfAbsent(count, key -> new IdRangeSetBuilder()).add(epoch, index);
-        return count;
+    void configure(QueueSettings settings) {
+        isCounting = settings.deliveryLimit() != QueueSettings.NOT_COUNTED;
+        sendsAcquiredCount = settings.retry() != null;
+    }
+
+    /** Returns how often the message has been requeued, or {@link QueueSettings#NOT_COUNTED}. */
+    long count(long epoch, long index) {
+        return isCounting ? state.requeueCounts().get(epoch, index).count() : QueueSettings.NOT_COUNTED;
+    }
+
+    /** Sets a message's state immediately, and logs it at the next {@link #flush}. Ignores an absent message. */
+    void set(long epoch, long index, RequeueState requeues) {
+        if (state.live().contains(new MessageId(epoch, index))) {
+            state.requeueCounts().set(epoch, index, requeues);
+            changedIds.add(epoch, index);
+        }
     }
 
     void flush() {
-        if (pending.isEmpty()) {
+        if (changedIds.isEmpty()) {
             return;
         }
-        pending.forEach((count, builder) -> {
-            IdRangeSet ids = state.live().filterPresent(builder.build());
-            if (state.reservation() == null) {
-                state.requeueCounts().set(ids, count); // a mirror of an older release could not decode the event
-            } else if (!ids.isEmpty()) {
-                log.append(new QueueEvent.Requeued(ids, count));
-            }
-        });
-        pending.clear();
+        IdRangeSet ids = state.live().filterPresent(changedIds.build());
+        // Without a reservation there may be a mirror of an older release, which could not decode the events.
+        if (state.reservation() != null) {
+            state.requeueCounts().toEvents(ids).forEach(log::append);
+        }
     }
 
     /** Returns the message with its delivery count header, or unchanged if it was never requeued. */
     Message withDeliveryCount(Message message, long epoch, long index) {
-        flush();
-        long count = state.requeueCounts().get(epoch, index);
-        if (count == 0) {
+        long count = count(epoch, index);
+        if (count <= 0) {
             return message;
         }
+        Map<String, Object> headers = new LinkedHashMap<>();
+        headers.put(HEADER, count);
+        if (sendsAcquiredCount) {
+            headers.put(ACQUIRED_HEADER, count);
+        }
         byte[] raw = MessageProperties.of(message).toBuilder()
-                .changeHeaders(Set.of(), Map.of(HEADER, count))
+                .changeHeaders(Set.of(), headers)
                 .toBytes();
         return new Message(message.exchange(), message.routingKey(), raw, message.body(), message.isPersistent())
                 .withPublishId(message.publishId());

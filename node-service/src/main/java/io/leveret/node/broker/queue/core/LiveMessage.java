@@ -46,6 +46,9 @@ public record LiveMessage(
     static final int READ_BACK = 1 << 4;
     /** Marks the slot of a removed message as a tombstone. */
     static final int REMOVED = 1 << 5;
+    /** Set together with {@link #UNACKED} while the message waits for a retry, which no consumer holds. */
+    static final int RETRYING = 1 << 6;
+
     /** The flags that are preserved when a message is copied out of {@link LiveMessages}. */
     static final int PRESERVED_FLAGS = PERSISTENT | REDELIVERED | HAS_ORIGIN;
 

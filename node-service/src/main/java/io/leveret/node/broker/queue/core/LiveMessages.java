@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The content of a message need not be in memory. If the message has a {@link LiveMessage#position} on disk, its
  * content can be freed by {@link #detach} and put back by {@link #attach}.
  *
- * <p>The leader also tracks in this structure which messages are unacked. {@link #findReady} skips chunks without a
- * ready message, so no other structure is needed. Owned by the queue's executor.
+ * <p>The leader also tracks in this structure which messages are unacked or retrying. {@link #findReady} skips chunks
+ * without a ready message, so no other structure is needed. Owned by the queue's executor.
  */
 public final class LiveMessages {
     static final int NOT_UNACKED = -1;
@@ -31,6 +31,8 @@ public final class LiveMessages {
     private long bytes;
     private long readyCount;
     private long readyBytes;
+    private long retryingCount;
+    private long retryingBytes;
     private long persistentCount;
     private long persistentBytes;
     private final PriorityCounts readyByPriority = new PriorityCounts();
@@ -108,6 +110,7 @@ public final class LiveMessages {
             readyBytes -= entry.bodyBytes();
             readyByPriority.remove(entry.priority());
         }
+        endRetrying(chunk, slot);
         Message message = entry.message();
         if (message != null) {
             recordEviction(chunk, slot, message);
@@ -124,10 +127,24 @@ public final class LiveMessages {
         return chunks.locate(id.epoch(), id.index()) != ChunkList.NOT_FOUND;
     }
 
-    /** Whether the message is present and ready, rather than unacked. */
+    /** Whether the message is present and ready, rather than unacked or retrying. */
     public boolean isReady(MessageId id) {
         long location = chunks.locate(id.epoch(), id.index());
         return location != ChunkList.NOT_FOUND && chunks.chunk(location).isReady(ChunkList.slot(location));
+    }
+
+    /** Whether the message is present, and neither ready nor retrying. */
+    public boolean isUnacked(MessageId id) {
+        return hasFlag(id.epoch(), id.index(), LiveMessage.UNACKED) && !isRetrying(id.epoch(), id.index());
+    }
+
+    boolean isRetrying(long epoch, long index) {
+        return hasFlag(epoch, index, LiveMessage.RETRYING);
+    }
+
+    private boolean hasFlag(long epoch, long index, int flag) {
+        long location = chunks.locate(epoch, index);
+        return location != ChunkList.NOT_FOUND && chunks.chunk(location).hasFlag(ChunkList.slot(location), flag);
     }
 
     public @Nullable LiveMessage get(MessageId id) {
@@ -352,6 +369,14 @@ public final class LiveMessages {
         return readyBytes;
     }
 
+    long retryingCount() {
+        return retryingCount;
+    }
+
+    long retryingBytes() {
+        return retryingBytes;
+    }
+
     // The following methods are used only by the leader, to iterate with cursors and to track unacked messages.
 
     /** Advances the cursor to the first message at or after its position. Returns false if there is none. */
@@ -381,10 +406,12 @@ public final class LiveMessages {
         return chunks.get(cursor.chunk);
     }
 
-    /** Marks the message at the cursor as unacked. */
+    /** Marks the ready or retrying message at the cursor as unacked. */
     void markUnacked(MessageCursor cursor) {
         LiveChunk chunk = chunks.get(cursor.chunk);
-        if (!chunk.isReady(cursor.slot)) {
+        if (endRetrying(chunk, cursor.slot)) {
+            return;
+        } else if (!chunk.isReady(cursor.slot)) {
             throw new IllegalStateException("a message is delivered twice");
         }
         chunk.setFlag(cursor.slot, LiveMessage.UNACKED);
@@ -392,6 +419,29 @@ public final class LiveMessages {
         readyCount--;
         readyBytes -= chunk.bodyBytes(cursor.slot);
         readyByPriority.remove(chunk.priority(cursor.slot));
+    }
+
+    /** Marks an unacked message as retrying and redelivered. Returns false if it is not unacked. */
+    boolean markRetrying(long epoch, long index) {
+        if (!isUnacked(new MessageId(epoch, index))) {
+            return false;
+        }
+        long location = chunks.locate(epoch, index);
+        chunks.chunk(location).setFlag(ChunkList.slot(location), LiveMessage.RETRYING | LiveMessage.REDELIVERED);
+        retryingCount++;
+        retryingBytes += chunks.chunk(location).bodyBytes(ChunkList.slot(location));
+        return true;
+    }
+
+    /** Turns a retrying message into an unacked one. Returns false if it was not retrying. */
+    private boolean endRetrying(LiveChunk chunk, int slot) {
+        if (!chunk.hasFlag(slot, LiveMessage.RETRYING)) {
+            return false;
+        }
+        chunk.clearFlag(slot, LiveMessage.RETRYING);
+        retryingCount--;
+        retryingBytes -= chunk.bodyBytes(slot);
+        return true;
     }
 
     /** Returns the highest priority of any ready message, or 0 if there is none. */
@@ -405,7 +455,7 @@ public final class LiveMessages {
         return location == ChunkList.NOT_FOUND ? 0 : chunks.chunk(location).priority(ChunkList.slot(location));
     }
 
-    /** Requeues an unacked message. Returns its priority, or {@link #NOT_UNACKED} if it is absent or already ready. */
+    /** Makes a message ready. Returns its priority, or {@link #NOT_UNACKED} if it is absent or already ready. */
     int markReady(long epoch, long index, boolean isRedelivered) {
         long location = chunks.locate(epoch, index);
         if (location == ChunkList.NOT_FOUND) {
@@ -416,6 +466,7 @@ public final class LiveMessages {
         if (chunk.isReady(slot)) {
             return NOT_UNACKED;
         }
+        endRetrying(chunk, slot);
         chunk.clearFlag(slot, LiveMessage.UNACKED);
         if (isRedelivered) {
             chunk.setFlag(slot, LiveMessage.REDELIVERED);
@@ -445,9 +496,7 @@ public final class LiveMessages {
 
     /** Whether the body is in memory because of {@link #attachForDelivery}. */
     boolean isReadBack(MessageId id) {
-        long location = chunks.locate(id.epoch(), id.index());
-        return location != ChunkList.NOT_FOUND
-                && chunks.chunk(location).hasFlag(ChunkList.slot(location), LiveMessage.READ_BACK);
+        return hasFlag(id.epoch(), id.index(), LiveMessage.READ_BACK);
     }
 
     int readBackCount() {
@@ -459,7 +508,7 @@ public final class LiveMessages {
         return readBackBytes;
     }
 
-    /** Requeues all unacked messages. Called when this replica becomes the leader or steps down. */
+    /** Makes all messages ready. Called when this replica becomes the leader or steps down. */
     void markAllReady() {
         readBackCount = 0;
         readBackBytes = 0;

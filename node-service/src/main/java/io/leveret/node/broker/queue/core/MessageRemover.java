@@ -6,11 +6,8 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes messages that expire, are rejected or exceed the length limit, dead-lettering them first if the queue has a
@@ -24,34 +21,31 @@ final class MessageRemover {
     /** Maximum messages expired or dropped per turn of the delivery loop, so that other queues are not starved. */
     private static final int MAX_REMOVALS_PER_TURN = 1024;
 
-    private final SerialExecutor executor;
     private final NodeClock clock;
+    private final QueueState state;
     private final ReadySet readySet;
     private final SettleBatch settleBatch;
     private final DeadLetterForwarder deadLetters;
-    private final Runnable scheduleTurn;
+    private final WakeupTimer timer;
     /** The id of the newest message when the previous turn of the delivery loop ended. */
     private final MessageCursor previousTurnEnd = new MessageCursor();
 
     private QueueSettings settings;
-    private @Nullable Cancellable timer;
-    private long timerAtMillis;
 
     MessageRemover(
-            SerialExecutor executor,
-            NodeClock clock,
+            LeaderDependencies deps,
             ReadySet readySet,
             SettleBatch settleBatch,
             DeadLetterForwarder deadLetters,
             QueueSettings settings,
             Runnable scheduleTurn) {
-        this.executor = executor;
-        this.clock = clock;
+        this.clock = deps.clock();
+        this.state = deps.state();
         this.readySet = readySet;
         this.settleBatch = settleBatch;
         this.deadLetters = deadLetters;
         this.settings = settings;
-        this.scheduleTurn = scheduleTurn;
+        this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
     }
 
     void configure(QueueSettings newSettings) {
@@ -112,11 +106,18 @@ final class MessageRemover {
     /** Removes an unacked message, or sends it to the dead-letter exchange first. */
     void removeOrDeadLetter(long epoch, long index, QueueEvent.Reason reason) {
         if (settings.hasDeadLetterExchange()) {
-            deadLetters.add(epoch, index, reason);
+            deadLetters.add(epoch, index, reason, attempts(epoch, index, reason));
         } else {
             settleBatch.add(epoch, index, reason);
             deadLetters.onDropped(reason);
         }
+    }
+
+    /** Returns the number of deliveries: each ended in a requeue, except one that ended in a rejection. */
+    private long attempts(long epoch, long index, QueueEvent.Reason reason) {
+        return settings.retry() == null
+                ? 0
+                : state.requeueCounts().get(epoch, index).count() + (reason == QueueEvent.Reason.REJECTED ? 1 : 0);
     }
 
     /**
@@ -155,8 +156,16 @@ final class MessageRemover {
 
     /** Whether the head message will expire or be dropped unless it is delivered right now. */
     boolean isHeadAboutToBeRemoved() {
-        return readySet.deadline() <= clock.currentTimeMillis()
-                || (mayDropHead() && !settings.allows(readySet.count(), readySet.bytes()));
+        return readySet.deadline() <= clock.currentTimeMillis() || (mayDropHead() && isTooLong());
+    }
+
+    private boolean isTooLong() {
+        return !settings.allows(readySet.queuedCount(), readySet.queuedBytes());
+    }
+
+    /** Whether one more message would be within the length limits. */
+    boolean fits(Message message) {
+        return settings.allows(readySet.queuedCount() + 1, readySet.queuedBytes() + message.body().length);
     }
 
     /** Whether overflow may drop the head message. Not while the at-least-once dead-letter backlog is full. */
@@ -170,13 +179,25 @@ final class MessageRemover {
         int remaining = MAX_REMOVALS_PER_TURN;
         while (remaining > 0
                 && settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && !settings.allows(readySet.count(), readySet.bytes())
+                && isTooLong()
                 && !deadLetters.isFull()
-                && readySet.hasFirst()) {
-            removeHead(QueueEvent.Reason.OVERFLOW);
+                && dropOldest()) {
             remaining--;
         }
         return remaining == 0;
+    }
+
+    /** Drops the first ready message, or an older retrying one. Returns false if there is neither. */
+    private boolean dropOldest() {
+        MessageId retrying = readySet.takeRetryingBeforeFirst();
+        if (retrying != null) {
+            removeOrDeadLetter(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
+        } else if (readySet.hasFirst()) {
+            removeHead(QueueEvent.Reason.OVERFLOW);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private void removeHead(QueueEvent.Reason reason) {
@@ -197,10 +218,7 @@ final class MessageRemover {
     void endTurn(long lastEpoch, long lastIndex) {
         markAttempted(lastEpoch, lastIndex);
         deadLetters.sendWaiting();
-        long next = nextDeadline();
-        if (next != LiveMessage.NEVER) {
-            schedule(next);
-        }
+        timer.scheduleAt(nextDeadline());
     }
 
     private long nextDeadline() {
@@ -213,25 +231,7 @@ final class MessageRemover {
         return readySet.hasFirst() ? readySet.deadline() : LiveMessage.NEVER;
     }
 
-    private void schedule(long atMillis) {
-        if (timer != null && timerAtMillis <= atMillis) {
-            return;
-        }
-        cancelTimer();
-        timerAtMillis = atMillis;
-        long delay = Math.max(1, atMillis - clock.currentTimeMillis());
-        timer = executor.schedule(
-                () -> {
-                    timer = null;
-                    scheduleTurn.run();
-                },
-                Math.min(delay, Long.MAX_VALUE / 2_000_000) * 1_000_000);
-    }
-
-    void cancelTimer() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+    void close() {
+        timer.cancel();
     }
 }

@@ -16,15 +16,18 @@ final class QueueCounters {
 
     QueueStatistics toStatistics(
             QueueCounts counts,
-            LiveMessages live,
+            QueueState state,
             long pendingDeadLetters,
             long lastUsedMillis,
-            ConsumerRegistry consumers) {
+            ConsumerRegistry consumers,
+            QueueStatistics.Retries retries) {
+        LiveMessages live = state.live();
+        LiveMessage oldest = live.first();
         return new QueueStatistics(
                 counts.ready(),
                 counts.unacked(),
                 live.readyBytes(),
-                live.bytes() - live.readyBytes(),
+                live.bytes() - live.readyBytes() - retries.bytes(),
                 live.residentCount(),
                 live.residentBytes(),
                 live.persistentCount(),
@@ -40,7 +43,9 @@ final class QueueCounters {
                 lastUsedMillis,
                 live.headTimestamp(),
                 counts.ready() == 0 || consumers.scheduler().hasNext(),
-                consumers.statistics());
+                consumers.statistics(),
+                oldest == null ? null : state.acceptedAtMillis(oldest.id()),
+                retries);
     }
 
     void recordDelivery(SubscriptionOptions options, boolean isRedelivered) {

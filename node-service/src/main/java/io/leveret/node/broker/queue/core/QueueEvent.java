@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.RequeueState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public sealed interface QueueEvent {
      * @param expiresAtMillis wall-clock deadline set by the leader that accepted the message, or
      *     {@link LiveMessage#NEVER}
      * @param key the deduplication key, which is thus committed or undone together with its message
+     * @param acceptTime set in about one publish per second
      */
     record Published(
             Message message,
@@ -33,10 +35,11 @@ public sealed interface QueueEvent {
             boolean isResent,
             int priority,
             long expiresAtMillis,
-            @Nullable MessageKey key)
+            @Nullable MessageKey key,
+            @Nullable AcceptTime acceptTime)
             implements QueueEvent {
 
-        /** Creates the event for a message with no deduplication key. */
+        /** Creates the event for a message with no deduplication key or accept time. */
         public Published(
                 Message message,
                 @Nullable PublishId publishId,
@@ -44,7 +47,7 @@ public sealed interface QueueEvent {
                 boolean isResent,
                 int priority,
                 long expiresAtMillis) {
-            this(message, publishId, floor, isResent, priority, expiresAtMillis, null);
+            this(message, publishId, floor, isResent, priority, expiresAtMillis, null, null);
         }
 
         /** Creates the event for a message with no deadline or priority. */
@@ -56,11 +59,11 @@ public sealed interface QueueEvent {
     /** Permanently removes messages. A replica that never had one of them only records its id as seen. */
     record Settled(IdRangeSet ids, Reason reason) implements QueueEvent {}
 
-    /** Removes the messages that were ready at the time of a purge. Unacked messages remain, but no keys. */
+    /** Removes the messages that were ready or retrying at the time of a purge. Unacked messages remain, but no keys. */
     record Purged(IdRangeSet ids) implements QueueEvent {}
 
-    /** Sets how often these messages have been requeued. Never undone, because the requeues did happen. */
-    record Requeued(IdRangeSet ids, long count) implements QueueEvent {}
+    /** Sets how often these messages have been requeued, and when they are due. Never undone, as they were requeued. */
+    record Requeued(IdRangeSet ids, RequeueState state) implements QueueEvent {}
 
     /**
      * Replaces the queue's {@link Reservation}. Never undone: a leader keeps within each of its reservations that may

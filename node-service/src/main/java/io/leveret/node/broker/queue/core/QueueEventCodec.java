@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.core.QueueEvent.Published;
 import io.leveret.node.broker.queue.core.QueueEvent.Purged;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
@@ -19,11 +20,13 @@ import io.leveret.node.broker.queue.core.QueueEvent.Settled;
  *
  * <pre>
  * event     = version and type (1 byte: the version, now 1, in the upper half), then by type:
- * type 1    = Published: flags(1) [priority(1)] [expiresAtMillis(8)] [origin] [key] exchange routingKey
+ * type 1    = Published: flags(1) [priority(1)] [expiresAtMillis(8)] [origin] [key] [time] exchange routingKey
  *             headerLength(varint) bodyLength(varint) header body
- * flags     = 1 persistent, 2 resent, 4 has an origin, 8 has a priority, 16 has a deadline, 32 has a key
+ * flags     = 1 persistent, 2 resent, 4 has an origin, 8 has a priority, 16 has a deadline, 32 has a key,
+ *             64 has an accept time
  * origin    = node boot channel number floor (varints)
  * key       = digest(16) expiresAtMillis windowSize (varints)
+ * time      = millis oldestEpoch oldestIndex (varints)
  * exchange, routingKey = length(1) UTF-8
  * type 2    = Settled: reason(1) runs
  * type 3    = Purged: runs
@@ -32,6 +35,7 @@ import io.leveret.node.broker.queue.core.QueueEvent.Settled;
  * type 6    = Unreserved
  * type 7    = KeyAdded: epoch index (varints) key
  * type 8    = KeysTrimmed: windowSize(varint)
+ * type 9    = Requeued with a due time: runs count dueAtMillis (varints)
  * runs      = count(varint), then for each run of consecutive ids: epoch (zigzag varint, difference to the last run)
  *             first index (varint) length − 1 (varint)
  * </pre>
@@ -46,6 +50,7 @@ public final class QueueEventCodec {
     private static final int UNRESERVED = 6;
     private static final int KEY_ADDED = 7;
     private static final int KEYS_TRIMMED = 8;
+    private static final int REQUEUED_UNTIL = 9;
 
     private static final int PERSISTENT = 1;
     private static final int RESENT = 2;
@@ -53,7 +58,8 @@ public final class QueueEventCodec {
     private static final int HAS_PRIORITY = 8;
     private static final int HAS_DEADLINE = 16;
     private static final int HAS_KEY = 32;
-    private static final int KNOWN_FLAGS = 63;
+    private static final int HAS_ACCEPT_TIME = 64;
+    private static final int KNOWN_FLAGS = 127;
 
     private static final Reason[] REASONS = Reason.values();
 
@@ -71,9 +77,7 @@ public final class QueueEventCodec {
             out.putByte(VERSION << 4 | PURGED);
             putRanges(out, purged.ids());
         } else if (event instanceof QueueEvent.Requeued requeued) {
-            out.putByte(VERSION << 4 | REQUEUED);
-            putRanges(out, requeued.ids());
-            out.putVarint(requeued.count());
+            putRequeued(out, requeued.ids(), requeued.state());
         } else if (event instanceof QueueEvent.Reserved reserved) {
             out.putByte(VERSION << 4 | RESERVED);
             out.putId(reserved.upTo());
@@ -90,6 +94,16 @@ public final class QueueEventCodec {
         }
     }
 
+    private static void putRequeued(RecordWriter out, IdRangeSet ids, RequeueState state) {
+        boolean hasDueTime = state.dueAtMillis() != RequeueState.NOT_DELAYED;
+        out.putByte(VERSION << 4 | (hasDueTime ? REQUEUED_UNTIL : REQUEUED));
+        putRanges(out, ids);
+        out.putVarint(state.count());
+        if (hasDueTime) {
+            out.putVarint(state.dueAtMillis());
+        }
+    }
+
     private static void putPublished(RecordWriter out, Published event) {
         Message message = event.message();
         PublishId publishId = event.origin();
@@ -98,7 +112,8 @@ public final class QueueEventCodec {
                 | (publishId != null ? HAS_ORIGIN : 0)
                 | (event.priority() != 0 ? HAS_PRIORITY : 0)
                 | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0)
-                | (event.key() != null ? HAS_KEY : 0);
+                | (event.key() != null ? HAS_KEY : 0)
+                | (event.acceptTime() != null ? HAS_ACCEPT_TIME : 0);
         out.putByte(VERSION << 4 | PUBLISHED);
         out.putByte(flags);
         if (event.priority() != 0) {
@@ -116,6 +131,10 @@ public final class QueueEventCodec {
         }
         if (event.key() != null) {
             event.key().write(out);
+        }
+        if (event.acceptTime() != null) {
+            out.putVarint(event.acceptTime().millis());
+            out.putId(event.acceptTime().oldestId());
         }
         out.putShortText(message.exchange());
         out.putShortText(message.routingKey());
@@ -136,7 +155,10 @@ public final class QueueEventCodec {
             case PUBLISHED -> getPublished(in);
             case SETTLED -> getSettled(in);
             case PURGED -> new Purged(getRanges(in));
-            case REQUEUED -> new QueueEvent.Requeued(getRanges(in), in.getVarint());
+            case REQUEUED ->
+                new QueueEvent.Requeued(getRanges(in), new RequeueState(in.getVarint(), RequeueState.NOT_DELAYED));
+            case REQUEUED_UNTIL ->
+                new QueueEvent.Requeued(getRanges(in), new RequeueState(in.getVarint(), in.getVarint()));
             case RESERVED -> new QueueEvent.Reserved(in.getId(), in.getVarint());
             case UNRESERVED -> new QueueEvent.Unreserved();
             case KEY_ADDED -> new QueueEvent.KeyAdded(in.getId(), MessageKey.read(in));
@@ -173,6 +195,7 @@ public final class QueueEventCodec {
             floor = in.getVarint();
         }
         MessageKey key = (flags & HAS_KEY) != 0 ? MessageKey.read(in) : null;
+        AcceptTime time = (flags & HAS_ACCEPT_TIME) != 0 ? new AcceptTime(in.getVarint(), in.getId()) : null;
         String exchange = in.getShortText();
         String routingKey = in.getShortText();
         int headerLength = in.getInt();
@@ -181,7 +204,14 @@ public final class QueueEventCodec {
         byte[] body = in.getRaw(bodyLength);
         Message message = new Message(exchange, routingKey, header, body, (flags & PERSISTENT) != 0);
         return new Published(
-                message.withPublishId(publishId), publishId, floor, (flags & RESENT) != 0, priority, deadline, key);
+                message.withPublishId(publishId),
+                publishId,
+                floor,
+                (flags & RESENT) != 0,
+                priority,
+                deadline,
+                key,
+                time);
     }
 
     private static void putRanges(RecordWriter out, IdRangeSet ids) {

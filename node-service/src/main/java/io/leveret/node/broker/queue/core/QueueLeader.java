@@ -5,21 +5,17 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.MessageStatus;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueStatistics;
-import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.Subscriber;
-import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -28,89 +24,63 @@ import org.jspecify.annotations.Nullable;
  * instance per leadership.
  *
  * <pre>
- * publish ──► log (Published) ──► ready ──turn──► out ──ack, reject──► log (Settled, once a batch)
- *                                   ▲              │
- *                                   └── requeue, giveBack, close
+ * publish ──► log (Published) ──► ready ──turn──► unacked ──ack, reject──► log (Settled, once a batch)
+ *                                 ▲   ▲              │
+ *                                due  └── requeue ───┤
+ *                                 │                  │
+ *                              retrying ◄── requeue with a delay
  * </pre>
  *
- * <p>The leader handles publishes and settlements as they arrive. It delivers in <em>turns</em>, each run at the end of
- * the event loop batch that made deliveries possible. A turn makes at most {@link #MAX_DELIVERIES_PER_TURN} deliveries;
- * the next turn yields to the executor's other tasks. Messages are delivered in id order, so a turn stops at a message
- * that is waiting for {@link ReadAhead} or the {@link DeliveryGate}.
- *
- * <p>All methods are called on the queue's executor.
+ * <p>The leader handles publishes and settlements as they arrive, and its {@link DeliveryLoop} delivers. All methods
+ * are called on the queue's executor.
  */
 public final class QueueLeader {
-    /** Maximum deliveries before yielding the event loop to other queues and sockets. About 1 ms of work. */
-    static final int MAX_DELIVERIES_PER_TURN = 512;
-
-    private static final String LEADER_CHANGED = "the queue's leader has changed";
-
     private final SerialExecutor executor;
-    private final NodeClock clock;
+    private final QueueState state;
     private final LiveMessages live;
     private final QueueLog log;
-    private final QueueDeletionListener deletionListener;
+    private final LeaderComponents components;
     private final ReadySet readySet;
-    private final ReadAhead readAhead;
     private final SettleBatch settleBatch;
     private final DeadLetterForwarder deadLetters;
     private final MessageRemover remover;
     private final QueueExpiry expiry;
     private final ConsumerRegistry consumers;
-    private final QueueCounters counters = new QueueCounters();
-    private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
-    private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
-    private final SubscriptionCallbacks callbacks = new SubscriptionCallbacks();
-    private final DeliveryCounter deliveryCounter;
-    private final SettlementHandler settlements;
     private final ClaimHandler claims;
     private final DeliveryGate gate;
     private final KeyDeduplicator keys;
-    private final Runnable turnTask = this::runTurn;
+    private final AcceptTimeSampler acceptTimes;
+    private final DeliveryLoop loop;
+    private final SubscriptionHandler subscriptionHandler;
     private QueueSettings settings;
-    private boolean isTurnScheduled;
-    private boolean isInTurn;
-    private boolean isTurnRequested;
-    private boolean isPaused;
-    private boolean isClosed;
-    private MessageId lastPublished;
-    private long lastUsedMillis;
-    /** A message being published to a full queue. It is refused unless immediate deliveries make room for it. */
-    private @Nullable Message incoming;
 
     public QueueLeader(LeaderDependencies deps, QueueSettings settings) {
         executor = deps.executor();
-        clock = deps.clock();
-        live = deps.state().live();
-        deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
+        state = deps.state();
+        live = state.live();
         log = deps.log();
-        deletionListener = deps.deletionListener();
-        readySet = new ReadySet(
-                live, deps.inheritance().lastId(), deps.inheritance().deliveredIds());
-        readAhead = new ReadAhead(executor, live, deps.reader(), deps.memory(), this::scheduleTurn);
-        settleBatch = new SettleBatch(log);
-        deadLetters = new DeadLetterForwarder(
-                executor,
-                live,
-                deps.reader(),
-                deps.deadLetterSink(),
-                deps.memory().pool(),
-                settleBatch,
-                this::scheduleTurn);
-        remover = new MessageRemover(executor, clock, readySet, settleBatch, deadLetters, settings, this::scheduleTurn);
-        lastPublished = deps.inheritance().lastId();
-        remover.markAttempted(lastPublished.epoch(), lastPublished.index());
-        consumers = new ConsumerRegistry(settings.isSingleActive());
-        expiry = new QueueExpiry(executor, clock, () -> consumers.count() == 0, deletionListener::onExpired);
-        expiry.configure(settings.expiresMillis());
-        settlements = new SettlementHandler(readySet, settleBatch, remover, deliveryCounter, counters);
-        settlements.configure(settings);
-        claims = new ClaimHandler(deps, readySet, consumers, settlements);
-        gate = new DeliveryGate(deps, readySet, this::demandCount);
+        components = new LeaderComponents(deps, settings, this::scheduleTurn, this::demandCount);
+        readySet = components.readySet;
+        settleBatch = components.settleBatch;
+        deadLetters = components.deadLetters;
+        remover = components.remover;
+        expiry = components.expiry;
+        consumers = components.consumers;
+        claims = components.claims;
+        gate = components.gate;
         keys = new KeyDeduplicator(deps, settleBatch);
+        acceptTimes = new AcceptTimeSampler(deps.clock(), live);
+        loop = new DeliveryLoop(deps, components);
+        subscriptionHandler = new SubscriptionHandler(components, loop, deps.deletionListener());
         this.settings = settings;
-        lastUsedMillis = clock.currentTimeMillis();
+    }
+
+    private void scheduleTurn() {
+        loop.scheduleTurn();
+    }
+
+    private int demandCount() {
+        return loop.demandCount();
     }
 
     /** Starts the leader. Messages already in the queue may need to expire or be dropped, even without clients. */
@@ -124,10 +94,7 @@ public final class QueueLeader {
     public void configure(QueueSettings newSettings) {
         executor.assertInExecutor();
         settings = newSettings;
-        remover.configure(newSettings);
-        settlements.configure(newSettings);
-        expiry.configure(newSettings.expiresMillis());
-        consumers.setSingleActive(newSettings.isSingleActive());
+        components.configure(newSettings);
         scheduleTurn();
     }
 
@@ -140,6 +107,20 @@ public final class QueueLeader {
         scheduleTurn();
     }
 
+    /**
+     * Stops deliveries to clients until a wall-clock time: 0 ends a pause, and {@link Long#MAX_VALUE} sets no end.
+     * Publishes, expiry and limits continue, and the queue counts as in use.
+     */
+    public void pauseUntil(long millis) {
+        executor.assertInExecutor();
+        components.pause.setEnd(millis);
+    }
+
+    /** Sets whether publishes carry an {@link AcceptTime}, which replicas of older releases cannot decode. */
+    public void setRecordingAge(boolean isEnabled) {
+        acceptTimes.setEnabled(isEnabled);
+    }
+
     /** Returns the id of the message that the queue has accepted with the same deduplication key, or null. */
     public @Nullable MessageId findOriginal(Message message) {
         executor.assertInExecutor();
@@ -149,7 +130,7 @@ public final class QueueLeader {
     /** Whether a consumer may have settled the message, although it is still in the queue. */
     private boolean mayHaveLeft(LiveMessage message) {
         return (claims.isWaiting() && message.isRedelivered())
-                || (deadLetters.count() > 0 && !live.isReady(message.id()));
+                || (deadLetters.count() > 0 && live.isUnacked(message.id()));
     }
 
     /**
@@ -180,42 +161,53 @@ public final class QueueLeader {
         executor.assertInExecutor();
         Long deadline = saved.expiresAtMillis();
         Message message = saved.message().asPersistent().withPublishId(publishId);
-        append(
+        MessageId id = append(
                 message,
                 publishId,
                 publishId.number(),
                 true,
                 deadline == null ? remover.computeDeadline(message) : deadline);
+        restoreRequeues(IdRangeSet.of(id), saved.requeues());
+    }
+
+    /** Gives messages the count and due time that they have in a backup, or in the active cluster. */
+    public void restoreRequeues(IdRangeSet ids, RequeueState requeues) {
+        executor.assertInExecutor();
+        IdRangeSet present = live.filterPresent(ids);
+        for (int range = 0; range < present.rangeCount(); range++) {
+            for (long index = present.firstIndex(range); index <= present.lastIndex(range); index++) {
+                components.settlements.restore(new MessageId(present.epoch(range), index), requeues);
+            }
+        }
+        components.deliveryCounter.flush();
+        scheduleTurn();
     }
 
     private MessageId append(
             Message message, @Nullable PublishId publishId, long floor, boolean isResent, long deadline) {
-        lastPublished = log.append(new QueueEvent.Published(
-                message, publishId, floor, isResent, remover.priority(message), deadline, keys.newKey(message)));
-        counters.published++;
-        scheduleTurn();
-        return lastPublished;
+        MessageId id = log.append(new QueueEvent.Published(
+                message,
+                publishId,
+                floor,
+                isResent,
+                remover.priority(message),
+                deadline,
+                keys.newKey(message),
+                acceptTimes.sample(message)));
+        components.counters.published++;
+        loop.onPublished(id);
+        return id;
     }
 
     private boolean tryMakeRoomFor(Message message) {
-        if (fits(message)) {
+        if (remover.fits(message)) {
             return true;
         }
-        // Pending deliveries may make room, so run them now instead of at the end of the event loop batch.
-        incoming = message;
-        runTurn();
-        incoming = null;
+        loop.makeRoomFor(message);
         // Messages do not count if consumers will take them after their commit, or are about to claim them.
-        long excess = readySet.count() + 1 - (gate.isBlocking() ? demandCount() : claims.expectedCount());
-        return excess <= 0 || settings.allows(excess, readySet.bytes() + message.body().length);
-    }
-
-    private int demandCount() {
-        return pendingGets.size() + consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED);
-    }
-
-    private boolean fits(Message message) {
-        return settings.allows(readySet.count() + 1, readySet.bytes() + message.body().length);
+        long taken = gate.isBlocking() ? demandCount() : claims.expectedCount();
+        long excess = live.retryingCount() + Math.max(0, readySet.count() + 1 - taken);
+        return excess == 0 || settings.allows(excess, readySet.queuedBytes() + message.body().length);
     }
 
     /** Called when an older message was recovered from another replica, to make it available for delivery. */
@@ -228,8 +220,7 @@ public final class QueueLeader {
 
     /** Called when cross-cluster replication has copied a message from the active cluster into this queue. */
     public void onCopied(MessageId id) {
-        // Treat the copy as published, because messages after lastPublished do not expire until a delivery attempt.
-        lastPublished = id.compareTo(lastPublished) > 0 ? id : lastPublished;
+        loop.onPublished(id);
         onMerged(id);
     }
 
@@ -247,7 +238,7 @@ public final class QueueLeader {
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options, @Nullable Claim claim) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
-        SubscriptionState subscription = new SubscriptionState(callbacks, executor, subscriber, options);
+        SubscriptionState subscription = new SubscriptionState(subscriptionHandler, executor, subscriber, options);
         consumers.add(subscription);
         if (claim != null) {
             claims.apply(subscription, claim);
@@ -263,244 +254,57 @@ public final class QueueLeader {
      */
     public CompletionStage<Long> get(LeaderSubscription subscription) {
         executor.assertInExecutor();
-        CompletableFuture<Long> result = new CompletableFuture<>();
-        if (isClosed) {
-            result.completeExceptionally(new QueueUnavailableException(LEADER_CHANGED));
-            return result;
-        }
         expiry.recordUse();
-        if (isTurnScheduled) {
-            runTurn(); // waiting consumers take precedence
-        }
-        pendingGets.add(new PendingGet((SubscriptionState) subscription, result));
-        if (mayDeliver()) {
-            serveGets();
-        }
-        scheduleTurn();
-        return result;
+        return loop.get((SubscriptionState) subscription);
     }
 
-    private void serveGets() {
-        remover.expire(true);
-        for (PendingGet get = nextGet(); get != null; get = nextGet()) {
-            if (!get.subscription().isOpen() || !readySet.hasFirst() || remover.isHeadExpired()) {
-                pendingGets.remove(get);
-                get.complete(-1);
-                continue;
-            }
-            Message message = acquireFirst();
-            if (message == null) {
-                return;
-            }
-            pendingGets.remove(get);
-            deliverFirst(get.subscription(), message);
-            remover.expire(true);
-            get.complete(readySet.count());
-        }
-    }
+    // Operations on single messages, for operators.
 
-    /** Returns the oldest basic.get that can be served. Skips those whose subscriber is not writable. */
-    private @Nullable PendingGet nextGet() {
-        for (PendingGet get : pendingGets) {
-            SubscriptionState subscription = get.subscription();
-            if (!subscription.isOpen()
-                    || readySet.count() == 0
-                    || subscription.subscriber().isWritable()) {
-                return get;
-            }
-        }
-        return null;
-    }
-
-    // The delivery loop. Each turn expires messages, delivers, and enforces the length limits.
-
-    private void scheduleTurn() {
-        if (isInTurn) {
-            // A subscriber can ack from within a delivery. Do not reenter the delivery loop; run it again later.
-            isTurnRequested = true;
-        } else if (!isTurnScheduled && !isClosed) {
-            isTurnScheduled = true;
-            executor.atEndOfBatch(turnTask);
-        }
-    }
-
-    private void runTurn() {
-        isTurnScheduled = false;
-        if (isClosed || isInTurn) {
-            return;
-        }
-        isInTurn = true;
-        lastUsedMillis = clock.currentTimeMillis();
-        isTurnRequested = false;
-        gate.startTurn();
-        if (mayDeliver()) {
-            boolean hasMoreWork = remover.expire(true);
-            hasMoreWork |= deliver();
-            hasMoreWork |= removeUndelivered();
-            gate.endTurn();
-            // Never reset the flag here: a subscriber may have set it during the deliveries above.
-            if (hasMoreWork) {
-                isTurnRequested = true;
-            }
-        }
-        deliveryCounter.flush();
-        settleBatch.flush();
-        deadLetters.onLogged(settleBatch.lastEventId());
-        for (int i = 0; i < subscriptionsToFlush.size(); i++) {
-            subscriptionsToFlush.get(i).flush();
-        }
-        subscriptionsToFlush.clear();
-        readAhead.endTurn(!isTurnRequested);
-        isInTurn = false;
-        if (isTurnRequested && !isTurnScheduled) {
-            isTurnScheduled = true;
-            executor.execute(turnTask);
-        }
-    }
-
-    private boolean mayDeliver() {
-        return !isPaused && !claims.isWaiting();
-    }
-
-    /** Expires and drops the messages that no consumer could take. Returns true if another turn is needed. */
-    private boolean removeUndelivered() {
-        if (gate.isBlocking() && readySet.hasFirst()) {
-            // A consumer will take the first message, so its delivery attempt is not over.
-            remover.endTurn(readySet.first().epoch, readySet.first().index - 1);
-            return false;
-        }
-        long readyBeforeExpiry = readySet.count();
-        boolean hasMoreWork = remover.expire(false);
-        // Delivery stops at an expired message, so continue with the messages behind it.
-        hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
-        hasMoreWork |= remover.dropHead();
-        remover.endTurn(lastPublished.epoch(), lastPublished.index());
-        return hasMoreWork;
-    }
-
-    /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
-    private boolean deliver() {
-        if (!pendingGets.isEmpty()) {
-            serveGets();
-        }
-        int deliveryCount = 0;
-        while (deliveryCount < MAX_DELIVERIES_PER_TURN && deliverOne()) {
-            deliveryCount++;
-        }
-        if (deliveryCount > 0 && readySet.hasFirst()) {
-            readAhead.prefetch(readySet.first());
-        }
-        return deliveryCount == MAX_DELIVERIES_PER_TURN;
-    }
-
-    private boolean deliverOne() {
-        DeliveryScheduler scheduler = consumers.scheduler();
-        if (isClosed || !readySet.hasFirst() || !scheduler.hasNext()) {
-            return false;
-        } else if (remover.isHeadExpired() || deadLetters.shouldPauseDeliveries()) {
-            return false;
-        }
-        Message message = acquireFirst();
+    /** Returns the status of a message, or null if it is not in the queue. */
+    public @Nullable MessageStatus status(MessageId id) {
+        executor.assertInExecutor();
+        LiveMessage message = live.get(id);
         if (message == null) {
-            return false;
-        }
-        SubscriptionState subscription = scheduler.next();
-        if (subscription == null) {
-            return false;
-        }
-        deliverFirst(subscription, message);
-        scheduler.activate(subscription);
-        return true;
-    }
-
-    /** Returns the first ready message, or null while it is waiting for the gate, memory or a disk read. */
-    private @Nullable Message acquireFirst() {
-        if (!gate.admitsFirst()) {
             return null;
         }
-        Message resident = readySet.message();
-        return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
-                ? resident
-                : readAhead.acquire(readySet.first());
+        MessageStatus.State messageState = live.isReady(id) ? MessageStatus.State.READY : MessageStatus.State.UNACKED;
+        Long dueAtMillis = null;
+        if (live.isRetrying(id.epoch(), id.index())) {
+            messageState = MessageStatus.State.RETRYING;
+            dueAtMillis = components.retries.dueAtMillis(id);
+        } else if (settings.isDelayQueue() && messageState == MessageStatus.State.READY) {
+            messageState = MessageStatus.State.DELAYED;
+            dueAtMillis = message.expiresAtMillis();
+        }
+        return new MessageStatus(
+                messageState,
+                Math.max(0, components.deliveryCounter.count(id.epoch(), id.index())),
+                dueAtMillis,
+                readySet.isRedelivered(message),
+                state.acceptedAtMillis(id));
     }
 
-    /** Whether the head message cannot wait for memory, because it would be dropped or a publish refused. */
-    private boolean mustDeliverHeadNow() {
-        return remover.isHeadAboutToBeRemoved() || (incoming != null && !fits(incoming));
+    /** Whether {@link #take} may be called: the leader is serving, and does not wait for claims. */
+    public boolean mayTake() {
+        return !loop.isClosed() && loop.mayDeliver();
     }
 
-    private void deliverFirst(SubscriptionState subscription, Message message) {
-        boolean isRedelivered = readySet.isRedelivered();
-        long epoch = readySet.first().epoch;
-        long index = readySet.first().index;
-        boolean wasReadBack = readySet.takeFirst();
-        if (wasReadBack) {
-            readAhead.onDelivered();
-        }
-        gate.onDelivered(epoch, index);
-        counters.recordDelivery(subscription.options(), isRedelivered);
-        if (subscription.options().isNoAck()) {
-            settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
-        }
-        subscription.deliver(deliveryCounter.withDeliveryCount(message, epoch, index), epoch, index, isRedelivered);
-        if ((wasReadBack || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
-            readAhead.addInFlight(message.memoryBytes());
-        }
+    /**
+     * Marks a message as unacked without delivering it, even during a pause. The caller must {@link #settle} it or
+     * {@link #giveBack give it back}. Returns false if it is absent or already unacked.
+     */
+    public boolean take(MessageId id) {
+        executor.assertInExecutor();
+        scheduleTurn();
+        return !loop.isClosed() && readySet.take(id.epoch(), id.index());
     }
 
-    private final class SubscriptionCallbacks implements SubscriptionState.Owner {
-        @Override
-        public void onBatchStarted(SubscriptionState subscription) {
-            subscriptionsToFlush.add(subscription);
-        }
-
-        @Override
-        public void onHandedOver(long reservedBytes) {
-            readAhead.addInFlight(-reservedBytes);
-        }
-
-        @Override
-        public void onCapacityChanged(SubscriptionState subscription) {
-            if (subscription.isOpen() && !isClosed) {
-                consumers.scheduler().activate(subscription);
-                scheduleTurn();
-            }
-        }
-
-        @Override
-        public void settle(SubscriptionState subscription, long from, long to, Subscription.Settlement settlement) {
-            settlements.settle(subscription.deliveries(), from, to, settlement);
-            afterSettlement(subscription);
-        }
-
-        private void afterSettlement(SubscriptionState subscription) {
-            if (!subscription.isOpen() && subscription.unsettledCount() == 0) {
-                consumers.remove(subscription);
-            }
-            onCapacityChanged(subscription);
+    /** Undoes {@link #take}, without counting a delivery. A retrying message keeps its due time. */
+    public void giveBack(MessageId id) {
+        executor.assertInExecutor();
+        if (!loop.isClosed()) {
+            components.retries.requeue(id.epoch(), id.index(), false);
             scheduleTurn();
-        }
-
-        @Override
-        public void returnUndelivered(SubscriptionState subscription, long number) {
-            if (settlements.returnUndelivered(subscription.deliveries(), number)) {
-                afterSettlement(subscription);
-            }
-        }
-
-        @Override
-        public void requestSettlementReport(SubscriptionState subscription) {
-            settlements.reportWhenDurable(subscription);
-        }
-
-        @Override
-        public void onCancelled(SubscriptionState subscription) {
-            boolean wasLast = consumers.cancel(subscription);
-            afterSettlement(subscription);
-            if (wasLast) {
-                expiry.recordUse();
-                deletionListener.onLastConsumerLeft();
-            }
         }
     }
 
@@ -510,7 +314,7 @@ public final class QueueLeader {
     public void onCommitted(MessageId committed, MessageId durable, MessageId logEnd) {
         executor.assertInExecutor();
         deadLetters.onCommitted(durable, logEnd);
-        settlements.onCommitted(durable, logEnd);
+        components.settlements.onCommitted(durable, logEnd);
         if (gate.onCommitted(committed, durable)) {
             scheduleTurn();
         }
@@ -559,17 +363,19 @@ public final class QueueLeader {
     /** Returns the ids of all messages that are unacked, or that were or may have been delivered before. */
     public IdRangeSet deliveredIds() {
         executor.assertInExecutor();
+        components.deliveryCounter.flush();
         settleBatch.flush();
         return readySet.deliveredIds();
     }
 
-    /** Removes all ready messages, and returns their number. */
+    /** Removes all ready and retrying messages, and returns their number. */
     public long purge() {
         executor.assertInExecutor();
-        long count = readySet.count();
+        long count = readySet.queuedCount();
         if (count > 0) {
-            deliveryCounter.flush();
-            log.append(new QueueEvent.Purged(readySet.ids()));
+            components.deliveryCounter.flush();
+            log.append(new QueueEvent.Purged(readySet.queuedIds()));
+            components.retries.compact();
         }
         keys.clear();
         return count;
@@ -591,7 +397,8 @@ public final class QueueLeader {
     private QueueCounts flushAndCount() {
         // Log the pending acks first, so that no-ack deliveries are not counted as unacked.
         settleBatch.flush();
-        return new QueueCounts(readySet.count(), live.count() - readySet.count(), consumers.count());
+        return new QueueCounts(
+                readySet.count(), live.count() - readySet.queuedCount(), consumers.count(), live.retryingCount());
     }
 
     public long readyCount() {
@@ -606,26 +413,28 @@ public final class QueueLeader {
     /** Implements {@code QueueHandle.demand}. */
     public QueueDemand demand(@Nullable Runnable onConsumersGone) {
         executor.assertInExecutor();
-        return consumers.demand(readySet.count(), onConsumersGone);
+        QueueDemand demand = consumers.demand(readySet.count(), onConsumersGone);
+        return components.pause.isActive() ? new QueueDemand(demand.ready(), demand.consumers(), false) : demand;
     }
 
     public QueueStatistics statistics() {
         executor.assertInExecutor();
         QueueCounts counts = flushAndCount();
-        return counters.toStatistics(counts, live, deadLetters.count(), lastUsedMillis, consumers);
+        return components.counters.toStatistics(
+                counts, state, deadLetters.count(), loop.lastTurnMillis(), consumers, components.retries.statistics());
     }
 
-    /** Stops deliveries until {@link #resume}, because another node may have become the leader. */
-    public void pause() {
+    /** Lets no message leave until {@link #startServing}, because another node may have become the leader. */
+    public void stopServing() {
         executor.assertInExecutor();
-        isPaused = true;
+        loop.setServing(false);
         gate.setPaused(true);
         expiry.stop();
     }
 
-    public void resume() {
+    public void startServing() {
         executor.assertInExecutor();
-        isPaused = false;
+        loop.setServing(true);
         gate.setPaused(false);
         expiry.start();
         scheduleTurn();
@@ -634,16 +443,10 @@ public final class QueueLeader {
     /** Stops leading, and invalidates all unacked deliveries. Consumers' nodes resubscribe at the next leader. */
     public void close() {
         executor.assertInExecutor();
-        isClosed = true;
-        readAhead.close();
-        gate.close();
+        loop.markClosed();
         keys.close();
-        deadLetters.close();
-        remover.cancelTimer();
-        expiry.stop();
-        consumers.subscriptions().forEach(SubscriptionState::abort);
-        pendingGets.forEach(get -> get.fail(LEADER_CHANGED));
-        pendingGets.clear();
+        components.close();
+        loop.failGets();
         live.markAllReady();
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.RequeueState;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,15 @@ public final class QueueState {
         return auxiliary.requeueCounts;
     }
 
+    public RequeueState requeues(MessageId id) {
+        return auxiliary.requeueCounts.get(id.epoch(), id.index());
+    }
+
+    /** Returns about when the queue accepted the message, or null if that is unknown. */
+    public @Nullable Long acceptedAtMillis(MessageId id) {
+        return auxiliary.acceptTimes.get(id);
+    }
+
     public @Nullable Reservation reservation() {
         return auxiliary.reservation;
     }
@@ -43,12 +53,12 @@ public final class QueueState {
         if (event instanceof QueueEvent.Published published) {
             add(published, id);
         } else if (event instanceof QueueEvent.Settled settled) {
-            remove(settled.ids(), onRemoved);
+            live.removeAll(settled.ids(), onRemoved);
         } else if (event instanceof QueueEvent.Purged purged) {
-            remove(purged.ids(), onRemoved);
+            live.removeAll(purged.ids(), onRemoved);
             auxiliary.keys.trim(0);
         } else if (event instanceof QueueEvent.Requeued requeued) {
-            auxiliary.requeueCounts.set(requeued.ids(), requeued.count());
+            auxiliary.requeueCounts.set(requeued.ids(), requeued.state());
         } else if (event instanceof QueueEvent.Reserved reserved) {
             long sinceEpoch = Math.min(reserved.sinceEpoch(), id.epoch() + 1);
             auxiliary.reservation = new Reservation(id.epoch(), reserved.upTo(), sinceEpoch);
@@ -67,10 +77,37 @@ public final class QueueState {
         if (published.key() != null) {
             auxiliary.keys.add(published.key(), id);
         }
+        if (published.acceptTime() != null) {
+            auxiliary.acceptTimes.add(id, published.acceptTime());
+        }
     }
 
-    private void remove(IdRangeSet ids, Consumer<LiveMessage> onRemoved) {
-        live.removeAll(ids, onRemoved);
-        auxiliary.requeueCounts.removeAll(ids);
+    /** Called when an event can no longer be undone. Until then, the messages that it removed keep their counts. */
+    public void onCommitted(QueueEvent event) {
+        if (auxiliary.requeueCounts.isEmpty()) {
+            return;
+        }
+        if (event instanceof QueueEvent.Settled settled) {
+            removeCounts(settled.ids());
+        } else if (event instanceof QueueEvent.Purged purged) {
+            removeCounts(purged.ids());
+        }
+    }
+
+    private void removeCounts(IdRangeSet ids) {
+        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> auxiliary.requeueCounts.removeAbsent(
+                new MessageId(fromEpoch, fromIndex), new MessageId(toEpoch, toIndex), live));
+    }
+
+    /** Called after a restart, to remove the counts of the transient messages, which are lost. */
+    public void onRecovered() {
+        auxiliary.requeueCounts.removeAbsent(MessageId.ZERO, MessageId.LAST, live);
+    }
+
+    /** Returns the auxiliary state for a mirror that starts to synchronise, and never receives the earlier events. */
+    public AuxiliaryState auxiliaryForCut() {
+        AuxiliaryState copy = auxiliary.copy();
+        copy.requeueCounts.removeAbsent(MessageId.ZERO, MessageId.LAST, live);
+        return copy;
     }
 }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a queue's ready (not unacked) messages, ordered by descending priority and then by id. Each priority in use
+ * A view of a queue's ready messages, ordered by descending priority and then by id. Each priority in use
  * has a cursor at or before its first ready message. The cursor moves back when an older message is requeued or merged
  * in. No memory is used per message.
  */
@@ -19,6 +19,9 @@ final class ReadySet {
     private @Nullable MessageCursor[] cursorsByPriority = new MessageCursor[1];
     /** The cursor of the highest priority that has ready messages. */
     private MessageCursor first;
+
+    /** A cursor at or before the oldest retrying message. */
+    private final MessageCursor firstRetrying = new MessageCursor();
 
     /** {@code deliveredIds} are the messages that earlier leaders delivered, or null if that is unknown. */
     ReadySet(LiveMessages live, MessageId lastInheritedId, @Nullable IdRangeSet deliveredIds) {
@@ -90,9 +93,12 @@ final class ReadySet {
         return live.chunkAt(first).hasFlag(first.slot, LiveMessage.REDELIVERED) || isInherited(first);
     }
 
+    boolean isRedelivered(LiveMessage message) {
+        return message.isRedelivered() || message.id().compareTo(lastInheritedId) <= 0;
+    }
+
     private boolean isInherited(MessageCursor cursor) {
-        return cursor.epoch < lastInheritedId.epoch()
-                || (cursor.epoch == lastInheritedId.epoch() && cursor.index <= lastInheritedId.index());
+        return !cursor.isAfter(lastInheritedId);
     }
 
     /** Returns the ids of all messages that are unacked, or whose next delivery will be marked as redelivered. */
@@ -115,11 +121,11 @@ final class ReadySet {
         return markUnacked(first);
     }
 
-    /** Marks a message as unacked. Returns false if it is not ready. */
+    /** Marks a message as unacked. Returns false if it is neither ready nor retrying. */
     boolean take(long epoch, long index) {
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(epoch, index);
-        if (!live.isReady(cursor.id()) || !live.find(cursor)) {
+        if (!(live.isReady(cursor.id()) || live.isRetrying(epoch, index)) || !live.find(cursor)) {
             return false;
         }
         markUnacked(cursor);
@@ -139,7 +145,30 @@ final class ReadySet {
         return deadlineScanner;
     }
 
-    /** Makes an unacked message ready again. */
+    /** Marks the oldest retrying message as unacked, and returns its id, unless the first ready message is older. */
+    @Nullable
+    MessageId takeRetryingBeforeFirst() {
+        if (live.retryingCount() == 0) {
+            return null;
+        }
+        boolean hasReady = hasFirst();
+        while (live.find(firstRetrying) && (!hasReady || firstRetrying.isBefore(first))) {
+            if (live.chunkAt(firstRetrying).hasFlag(firstRetrying.slot, LiveMessage.RETRYING)) {
+                markUnacked(firstRetrying);
+                return firstRetrying.id();
+            }
+            live.skip(firstRetrying);
+        }
+        return null;
+    }
+
+    /** Keeps an unacked message out of the set until its retry. Returns false if it is not unacked. */
+    boolean holdForRetry(long epoch, long index) {
+        firstRetrying.rewindTo(epoch, index);
+        return live.markRetrying(epoch, index);
+    }
+
+    /** Makes an unacked or retrying message ready again. */
     void requeue(long epoch, long index, boolean isRedelivered) {
         int priority = live.markReady(epoch, index, isRedelivered);
         if (priority != LiveMessages.NOT_UNACKED) {
@@ -152,12 +181,15 @@ final class ReadySet {
         cursor(live.priority(id)).rewindTo(id.epoch(), id.index());
     }
 
-    /** Returns the ids of all ready messages. */
-    IdRangeSet ids() {
+    /** Returns the ids of all ready and retrying messages. */
+    IdRangeSet queuedIds() {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
-        while (live.findReady(cursor)) {
-            builder.add(cursor.epoch, cursor.index);
+        while (live.find(cursor)) {
+            LiveChunk chunk = live.chunkAt(cursor);
+            if (chunk.isReady(cursor.slot) || chunk.hasFlag(cursor.slot, LiveMessage.RETRYING)) {
+                builder.add(cursor.epoch, cursor.index);
+            }
             live.skip(cursor);
         }
         return builder.build();
@@ -169,5 +201,14 @@ final class ReadySet {
 
     long bytes() {
         return live.readyBytes();
+    }
+
+    /** Returns the number of ready and retrying messages, to which the length limits apply. */
+    long queuedCount() {
+        return live.readyCount() + live.retryingCount();
+    }
+
+    long queuedBytes() {
+        return live.readyBytes() + live.retryingBytes();
     }
 }

@@ -2,7 +2,9 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.List;
  * queue's executor. A subscription has at most one report pending.
  */
 final class SettlementHandler {
-    private final ReadySet readySet;
+    private final RetryScheduler retries;
     private final SettleBatch settleBatch;
     private final MessageRemover remover;
     private final DeliveryCounter deliveryCounter;
@@ -26,12 +28,12 @@ final class SettlementHandler {
     private record PendingReport(MessageId logEnd, SubscriptionState subscription) {}
 
     SettlementHandler(
-            ReadySet readySet,
+            RetryScheduler retries,
             SettleBatch settleBatch,
             MessageRemover remover,
             DeliveryCounter deliveryCounter,
             QueueCounters counters) {
-        this.readySet = readySet;
+        this.retries = retries;
         this.settleBatch = settleBatch;
         this.remover = remover;
         this.deliveryCounter = deliveryCounter;
@@ -43,10 +45,12 @@ final class SettlementHandler {
     }
 
     /** Settles the deliveries in from..to that are still unsettled. */
-    void settle(UnsettledDeliveries deliveries, long from, long to, Settlement settlement) {
+    void settle(SubscriptionState subscription, long from, long to, Settlement settlement) {
+        UnsettledDeliveries deliveries = subscription.deliveries();
+        Purpose purpose = subscription.options().purpose();
         for (int slot = deliveries.slotOf(from); slot < deliveries.end() && deliveries.number(slot) <= to; slot++) {
             if (deliveries.isUnsettled(slot)) {
-                settle(deliveries.epoch(slot), deliveries.index(slot), settlement);
+                settle(deliveries.epoch(slot), deliveries.index(slot), settlement, purpose);
                 deliveries.settle(slot);
             }
         }
@@ -54,19 +58,49 @@ final class SettlementHandler {
     }
 
     /** Settles an unacked message. */
-    void settle(long epoch, long index, Settlement settlement) {
-        if (settlement == Settlement.REQUEUE) {
-            if (deliveryLimit == QueueSettings.NOT_COUNTED
-                    || deliveryCounter.increment(epoch, index) <= deliveryLimit) {
-                readySet.requeue(epoch, index, true);
-                return;
-            }
-            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+    void settle(long epoch, long index, Settlement settlement, Purpose purpose) {
+        if (settlement.isRequeue()) {
+            requeue(epoch, index, settlement, purpose);
         } else if (settlement == Settlement.ACK) {
             counters.acked++;
             settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
         } else {
             remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.REJECTED);
+        }
+    }
+
+    private void requeue(long epoch, long index, Settlement settlement, Purpose purpose) {
+        if (deliveryLimit == QueueSettings.NOT_COUNTED || purpose == Purpose.MOVE) {
+            retries.requeue(epoch, index, true);
+            return;
+        }
+        long count = deliveryCounter.count(epoch, index) + 1;
+        if (count > deliveryLimit) {
+            deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED));
+            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+        } else {
+            deliveryCounter.set(epoch, index, new RequeueState(count, dueTime(count, settlement, purpose)));
+            retries.requeue(epoch, index, true);
+        }
+    }
+
+    private long dueTime(long count, Settlement settlement, Purpose purpose) {
+        return purpose == Purpose.CLIENT ? retries.computeDueTime(count, settlement) : RequeueState.NOT_DELAYED;
+    }
+
+    /** Repeats a requeue that an earlier leader has not replicated. Idempotent. */
+    void repeat(Claim.Requeue requeue, Purpose purpose) {
+        long count = requeue.count();
+        long dueTime = count > deliveryLimit ? RequeueState.EXHAUSTED : dueTime(count, requeue.settlement(), purpose);
+        restore(requeue.id(), new RequeueState(count, dueTime));
+    }
+
+    /** Gives a message a state that it had elsewhere, unless it has been requeued as often here. */
+    void restore(MessageId id, RequeueState requeues) {
+        long count = deliveryCounter.count(id.epoch(), id.index());
+        if (count != QueueSettings.NOT_COUNTED && count < requeues.count()) {
+            deliveryCounter.set(id.epoch(), id.index(), retries.limitDueTime(requeues));
+            retries.reschedule(id.epoch(), id.index());
         }
     }
 
@@ -76,7 +110,7 @@ final class SettlementHandler {
         if (slot == deliveries.end() || deliveries.number(slot) != number || !deliveries.isUnsettled(slot)) {
             return false;
         }
-        readySet.requeue(deliveries.epoch(slot), deliveries.index(slot), false);
+        retries.requeue(deliveries.epoch(slot), deliveries.index(slot), false);
         deliveries.settle(slot);
         deliveries.trim();
         return true;
@@ -84,6 +118,7 @@ final class SettlementHandler {
 
     /** Notifies the subscriber once its settlements so far are on disk on all in-sync replicas. */
     void reportWhenDurable(SubscriptionState subscription) {
+        deliveryCounter.flush();
         settleBatch.flush();
         newReports.add(subscription);
     }

@@ -77,6 +77,9 @@ final class SubscriptionState implements LeaderSubscription {
         void onCancelled(SubscriptionState subscription);
 
         void requestSettlementReport(SubscriptionState subscription);
+
+        /** Returns the count for {@link Subscriber#onMessageId}. */
+        long requeueCount(long epoch, long index);
     }
 
     SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options) {
@@ -175,7 +178,7 @@ final class SubscriptionState implements LeaderSubscription {
         }
         if (isSameLoop) {
             if (sendsMessageIds) {
-                subscriber.onMessageId(lastNumber, epoch, index);
+                subscriber.onMessageId(lastNumber, epoch, index, owner.requeueCount(epoch, index));
             }
             subscriber.deliver(lastNumber, message, isRedelivered);
             return;
@@ -187,7 +190,7 @@ final class SubscriptionState implements LeaderSubscription {
             owner.onBatchStarted(this);
         }
         if (sendsMessageIds) {
-            currentBatch.setNextId(epoch, index);
+            currentBatch.setNextId(epoch, index, owner.requeueCount(epoch, index));
         }
         currentBatch.add(lastNumber, message, isRedelivered);
         inFlight++;
@@ -250,17 +253,16 @@ final class SubscriptionState implements LeaderSubscription {
         queueExecutor.assertInExecutor();
         if (!sendsMessageIds && !options.isNoAck()) {
             sendsMessageIds = true;
-            LongList idTriples = new LongList();
-            for (int slot = unsettled.slotOf(1); slot < unsettled.end(); slot++) {
-                if (unsettled.isUnsettled(slot)) {
-                    idTriples.add(unsettled.number(slot));
-                    idTriples.add(unsettled.epoch(slot));
-                    idTriples.add(unsettled.index(slot));
-                }
-            }
+            LongList ids = new LongList();
+            unsettled.forEach(1, Long.MAX_VALUE, (number, epoch, index) -> {
+                ids.add(number);
+                ids.add(epoch);
+                ids.add(index);
+                ids.add(owner.requeueCount(epoch, index));
+            });
             runAfterDeliveries(() -> {
-                for (int offset = 0; offset < idTriples.size(); offset += 3) {
-                    subscriber.onMessageId(idTriples.get(offset), idTriples.get(offset + 1), idTriples.get(offset + 2));
+                for (int i = 0; i < ids.size(); i += 4) {
+                    subscriber.onMessageId(ids.get(i), ids.get(i + 1), ids.get(i + 2), ids.get(i + 3));
                 }
             });
         }

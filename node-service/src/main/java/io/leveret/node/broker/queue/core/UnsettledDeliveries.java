@@ -136,6 +136,20 @@ public final class UnsettledDeliveries {
         return idCount;
     }
 
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(long number, long epoch, long index);
+    }
+
+    /** Visits the unsettled entries in from..to. */
+    public void forEach(long from, long to, Visitor visitor) {
+        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
+            if (indexes[slot] != SETTLED) {
+                visitor.visit(numbers[slot], epochs[slot], indexes[slot]);
+            }
+        }
+    }
+
     /** Removes the deliveries whose numbers are between {@code from} and {@code to}, inclusive. */
     public void settle(long from, long to) {
         for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {

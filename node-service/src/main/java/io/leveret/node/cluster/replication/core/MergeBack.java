@@ -67,7 +67,7 @@ final class MergeBack {
         ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             for (long index = fromIndex; index <= toIndex; index++) {
                 MessageId id = new MessageId(fromEpoch, index);
-                if (fromEpoch < log.epoch() && live.isReady(id)) {
+                if (fromEpoch < log.epoch() && !live.isUnacked(id)) {
                     readyIds.add(id);
                 }
             }

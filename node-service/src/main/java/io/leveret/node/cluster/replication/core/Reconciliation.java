@@ -171,7 +171,7 @@ final class Reconciliation {
                         state.epochEnds().copy(),
                         state.dedupeForCut(),
                         state.transientDuplicates().copy(),
-                        state.queue().auxiliary().copy()));
+                        state.queue().auxiliaryForCut()));
     }
 
     // ---- comparison

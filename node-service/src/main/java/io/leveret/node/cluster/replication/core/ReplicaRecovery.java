@@ -117,6 +117,7 @@ public final class ReplicaRecovery {
         }
         live.removeAll(unreadableIds, NO_OP);
         state.knownIds().removeAll(unreadableIds);
+        state.queue().onRecovered();
         return unreadableIds;
     }
 }

@@ -339,7 +339,11 @@ public final class ReplicaState {
             onReleased.accept(message);
         }
         entry.trimDedupe(dedupe);
-        if (entry.event instanceof ReplicaRecord.Thaw) {
+        if (entry.event instanceof ReplicaRecord.Queued queued) {
+            queue.onCommitted(queued.event());
+        } else if (entry.event instanceof ReplicaRecord.Purged purged) {
+            queue.onCommitted(purged.event());
+        } else if (entry.event instanceof ReplicaRecord.Thaw) {
             transientDuplicates.removeRange(MessageId.ZERO, entry.event.id());
         }
     }

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.control.view.JsonProperties;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message in the backup format, or one part of a large message. The wire-encoded properties and each body chunk are
  * in Base64. {@code due} is a delayed message's due time in epoch milliseconds. {@code part} is null for a whole body.
+ * {@code requeues} is the delivery count, and {@code retry} the due time of the next retry; both may be null.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record BackupMessage(
@@ -22,7 +24,9 @@ record BackupMessage(
         String properties,
         List<String> body,
         @Nullable Long due,
-        @Nullable Part part) {
+        @Nullable Part part,
+        @Nullable Long requeues,
+        @Nullable Long retry) {
     /** Bodies are split into chunks of this size, because JSON parsers limit the length of a string. */
     private static final int CHUNK_BYTES = 1 << 20;
 
@@ -41,7 +45,21 @@ record BackupMessage(
             chunks.add(base64.encodeToString(Arrays.copyOfRange(bytes, pos, Math.min(to, pos + CHUNK_BYTES))));
         }
         return new BackupMessage(
-                message.exchange(), message.routingKey(), base64.encodeToString(message.header()), chunks, due, part);
+                message.exchange(),
+                message.routingKey(),
+                base64.encodeToString(message.header()),
+                chunks,
+                due,
+                part,
+                null,
+                null);
+    }
+
+    BackupMessage withRequeues(RequeueState state) {
+        Long retryAt = state.dueAtMillis() == RequeueState.NOT_DELAYED ? null : state.dueAtMillis();
+        return state.count() == 0
+                ? this
+                : new BackupMessage(exchange, key, properties, body, due, part, state.count(), retryAt);
     }
 
     byte[] decodeBody() {
@@ -52,7 +70,10 @@ record BackupMessage(
 
     SavedMessage toSavedMessage(byte[] wholeBody) {
         byte[] header = Base64.getDecoder().decode(properties);
+        RequeueState state = new RequeueState(
+                requeues == null ? 0 : Math.min(Integer.MAX_VALUE, requeues),
+                retry == null ? RequeueState.NOT_DELAYED : Math.max(RequeueState.NOT_DELAYED, retry));
         return new SavedMessage(
-                new Message(exchange, key, header, wholeBody, JsonProperties.isPersistent(header)), due);
+                new Message(exchange, key, header, wholeBody, JsonProperties.isPersistent(header)), due, state);
     }
 }

@@ -141,7 +141,8 @@ public final class BackupResource {
         return HandlerResponse.ok(new Page(
                 page.messages().stream()
                         .map(message -> toBackupMessage(
-                                message.message(), isDelayQueue ? message.expiresAtMillis() : null, offset))
+                                        message.message(), isDelayQueue ? message.expiresAtMillis() : null, offset)
+                                .withRequeues(message.requeues()))
                         .toList(),
                 page.next()));
     }

@@ -11,7 +11,6 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -73,8 +72,7 @@ final class MessageFetcher implements Subscriber {
 
     /** Fetches up to {@code count} messages. Fails if the {@link ResponseBudget} rejects even the first message. */
     CompletionStage<List<Fetched>> fetch(int count, Settlement settlement) {
-        SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
-        queue.subscribe(this, options)
+        queue.subscribe(this, SubscriptionOptions.forInspection())
                 .whenComplete((subscription, failure) -> executor.execute(() -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;
@@ -125,7 +126,11 @@ public final class ParameterResource {
         if (ShovelReader.needsFeatureFlag(authorized)) {
             resources.requireFeature(Feature.LOCAL_SHOVELS);
         }
-        HandlerResponse response = resources.submitAndRespond(request, RuntimeParameters.putChange(authorized));
+        DefinitionChange change = RuntimeParameters.putChange(authorized);
+        if (change instanceof DefinitionChange.PutOperatorPolicy put && DelayedRetry.needsFeatureFlag(put.policy())) {
+            resources.requireFeature(Feature.DELAYED_RETRY);
+        }
+        HandlerResponse response = resources.submitAndRespond(request, change);
         RuntimeParameters.warnings(authorized)
                 .forEach(warning -> LOG.warn("parameter '{}' in vhost '{}': {}", authorized.name(), vhost, warning));
         return response;

@@ -4,6 +4,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
@@ -13,6 +14,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyDiagnostics;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -112,6 +114,9 @@ public final class PolicyResource {
             throw ControlApiException.vhostNotFound();
         }
         PolicyDefinition policy = parse(vhost, request.pathParam("policy"), request.json(), isOperator);
+        if (DelayedRetry.needsFeatureFlag(policy)) {
+            resources.requireFeature(Feature.DELAYED_RETRY);
+        }
         HandlerResponse response = resources.submitAndRespond(request, putChange(policy, isOperator));
         IneffectiveSettings.checkKeys(policy.definition().keySet())
                 .forEach(warning -> LOG.warn("policy '{}' in vhost '{}': {}", policy.name(), vhost, warning));

@@ -39,9 +39,10 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
 
     final Map<Long, Message> disk = new HashMap<>();
     final KeyMemory keyMemory = new KeyMemory(Long.MAX_VALUE);
+    final DeliveryMemory memory;
     final MemoryBudget budget;
     final ResidentBodies bodies;
-    final QueueLeader leader;
+    QueueLeader leader;
     long epoch = 1;
     long index;
     long nextPosition = 1;
@@ -70,13 +71,27 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         for (int i = 1; i <= inherited; i++) {
             append(new QueueEvent.Published(message("old" + i), null, 0, false));
         }
+        this.memory = memory;
+        lead(settings);
+    }
+
+    /** Replaces the leader with one of the next epoch, which inherits the state. */
+    void failOver(QueueSettings settings) {
+        inside(leader::close);
+        lead(settings);
+        inside(leader::start);
+    }
+
+    private void lead(QueueSettings settings) {
         MessageId last = new MessageId(epoch, index);
-        epoch = 2;
+        epoch++;
         index = 0;
         DeadLetterSink sink = new DeadLetterSink() {
             @Override
-            public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
-                deadLetters.add((id == null ? "-" : id) + ":" + text(message) + " " + why);
+            public void deadLetter(
+                    @Nullable MessageId id, Message message, QueueEvent.Reason why, long attempts, Runnable committed) {
+                deadLetters.add((id == null ? "-" : id) + ":" + text(message) + " " + why
+                        + (attempts == 0 ? "" : " after " + attempts));
                 targets.add(committed);
             }
 
@@ -119,6 +134,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     public MessageId append(QueueEvent event) {
         MessageId id = new MessageId(epoch, ++index);
         state.apply(event, id, removed -> disk.remove(removed.position()));
+        state.onCommitted(event);
         if (event instanceof QueueEvent.Published) {
             long position = nextPosition++;
             state.live().setPosition(id, position);

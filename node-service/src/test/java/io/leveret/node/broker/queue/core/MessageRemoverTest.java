@@ -167,11 +167,11 @@ class MessageRemoverTest {
 
     @Test
     void aPausedLeaderExpiresNothing() {
-        queue.inside(() -> queue.leader.pause());
+        queue.inside(() -> queue.leader.stopServing());
         publish(expiring("a", "10"));
         queue.loop.advanceMillis(100);
         assertThat(queue.state.live().count()).isEqualTo(1);
-        queue.inside(() -> queue.leader.resume());
+        queue.inside(() -> queue.leader.startServing());
         assertThat(queue.state.live().count()).isZero();
     }
 
@@ -292,7 +292,8 @@ class MessageRemoverTest {
                         true,
                         false,
                         QueueSettings.NOT_COUNTED,
-                        false));
+                        false,
+                        null));
     }
 
     private static String numbered(String prefix, int number) {

@@ -100,11 +100,11 @@ class QueueExpiryTest {
     @Test
     void aPausedLeaderStartsTheTimeAgain() {
         queue.loop.advanceMillis(900);
-        queue.inside(queue.leader::pause);
+        queue.inside(queue.leader::stopServing);
         queue.inside(() -> queue.leader.counts());
         queue.loop.advanceMillis(10_000);
         assertThat(queue.expired).isZero();
-        queue.inside(queue.leader::resume);
+        queue.inside(queue.leader::startServing);
         expectExpiryIn(EXPIRES_MILLIS);
     }
 

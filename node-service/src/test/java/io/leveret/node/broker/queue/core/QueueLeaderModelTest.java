@@ -303,7 +303,7 @@ class QueueLeaderModelTest {
                         List.copyOf(unsettled.subMap(from, true, to, true).values())) {
                     Entry entry = messages.get(id);
                     entry.holder = null;
-                    if (settlement == Settlement.REQUEUE) {
+                    if (settlement.isRequeue()) {
                         entry.isRedelivered = true;
                     } else {
                         messages.remove(id);

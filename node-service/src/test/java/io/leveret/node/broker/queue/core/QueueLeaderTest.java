@@ -327,7 +327,7 @@ class QueueLeaderTest {
         far.loop.runAll();
         assertThat(far.farLoop.waiting())
                 .as("one batch per turn")
-                .isEqualTo(SubscriptionState.MAX_IN_FLIGHT / QueueLeader.MAX_DELIVERIES_PER_TURN);
+                .isEqualTo(SubscriptionState.MAX_IN_FLIGHT / DeliveryLoop.MAX_DELIVERIES_PER_TURN);
         assertThat(far.state.live().readyCount()).isEqualTo(count - SubscriptionState.MAX_IN_FLIGHT);
         far.farLoop.runAll();
         assertThat(client.got).hasSize(SubscriptionState.MAX_IN_FLIGHT);
@@ -356,14 +356,14 @@ class QueueLeaderTest {
     void aTurnIsBoundedSoThatOtherQueuesAreServed() {
         Client client = new Client(queue.loop);
         client.onDelivery = number -> client.subscription.settle(number, number, Settlement.ACK);
-        for (int i = 0; i < 3 * QueueLeader.MAX_DELIVERIES_PER_TURN; i++) {
+        for (int i = 0; i < 3 * DeliveryLoop.MAX_DELIVERIES_PER_TURN; i++) {
             queue.publish("m");
         }
         queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(10, false)));
-        assertThat(client.got).hasSize(QueueLeader.MAX_DELIVERIES_PER_TURN);
+        assertThat(client.got).hasSize(DeliveryLoop.MAX_DELIVERIES_PER_TURN);
         assertThat(queue.loop.waiting()).isEqualTo(1);
         queue.loop.runAll();
-        assertThat(client.got).hasSize(3 * QueueLeader.MAX_DELIVERIES_PER_TURN);
+        assertThat(client.got).hasSize(3 * DeliveryLoop.MAX_DELIVERIES_PER_TURN);
         assertThat(queue.state.live().count()).isZero();
     }
 
@@ -372,7 +372,7 @@ class QueueLeaderTest {
         Client client = queue.consume(1);
         Client getter = queue.client(passive(false), queue.loop);
         queue.publish("a", "b");
-        queue.inside(() -> queue.leader.pause());
+        queue.inside(() -> queue.leader.stopServing());
         List<Throwable> failures = new ArrayList<>();
         queue.inside(() -> queue.leader.get(getter.subscription).whenComplete((left, e) -> failures.add(e)));
         queue.inside(() -> queue.leader.close());
@@ -397,10 +397,10 @@ class QueueLeaderTest {
     @Test
     void aPausedLeaderDeliversNothing() {
         Client client = queue.consume(0);
-        queue.inside(() -> queue.leader.pause());
+        queue.inside(() -> queue.leader.stopServing());
         queue.publish("a");
         assertThat(client.got).isEmpty();
-        queue.inside(() -> queue.leader.resume());
+        queue.inside(() -> queue.leader.startServing());
         assertThat(client.got).containsExactly("1:a");
     }
 

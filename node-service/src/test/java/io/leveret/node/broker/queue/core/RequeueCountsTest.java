@@ -3,22 +3,44 @@ package io.leveret.node.broker.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.LongStream;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RequeueCountsTest {
     @Test
-    void rangesAreSplitWhereTheyChange() {
+    void behavesLikeAMapAndSurvivesEncoding() {
+        Random random = new Random(7);
         RequeueCounts counts = new RequeueCounts();
-        counts.set(IdRangeSet.range(1, 2, 8), 1);
-        counts.set(IdRangeSet.range(1, 4, 5), 2);
-        counts.removeAll(IdRangeSet.range(1, 5, 6));
+        Map<MessageId, RequeueState> expected = new HashMap<>();
+        for (int round = 0; round < 500; round++) {
+            MessageId from = new MessageId(1 + random.nextInt(2), 1 + random.nextInt(300));
+            MessageId to = new MessageId(from.epoch(), from.index() + random.nextInt(round % 5 == 0 ? 150 : 4));
+            RequeueState state = new RequeueState(1 + random.nextInt(2), 1000 * random.nextInt(2));
+            boolean isRemoval = random.nextInt(3) == 0;
+            if (isRemoval) {
+                counts.removeAbsent(from, to, new LiveMessages());
+            } else {
+                counts.set(IdRangeSet.range(from, to), state);
+            }
+            for (MessageId id = from; id.compareTo(to) <= 0; id = id.next()) {
+                expected.compute(id, (key, old) -> isRemoval ? null : state);
+            }
 
-        assertThat(LongStream.rangeClosed(1, 9).map(index -> counts.get(1, index)))
-                .containsExactly(0L, 1L, 1L, 2L, 0L, 0L, 1L, 1L, 0L);
-        assertThat(counts.get(2, 7)).isZero();
+            RecordWriter out = new RecordWriter();
+            counts.copy().write(out, true);
+            Map<MessageId, RequeueState> actual = new HashMap<>();
+            RequeueCounts.read(new RecordReader(out.toByteArray()), true)
+                    .forEach((epoch, index, each) -> actual.put(new MessageId(epoch, index), each));
+            assertThat(actual).isEqualTo(expected);
+            assertThat(counts.get(to.epoch(), to.index())).isEqualTo(isRemoval ? RequeueState.NONE : state);
+        }
     }
 
     @Test
@@ -28,7 +50,7 @@ class RequeueCountsTest {
         queue.publish("acked", "purged");
         LeaderFixture.Client client = queue.consume(2);
         queue.inside(() -> client.subscription.settle(1, 2, Settlement.REQUEUE));
-        assertThat(queue.state.requeueCounts().rangeCount()).isOne();
+        assertThat(queue.state.requeueCounts().isEmpty()).isFalse();
 
         queue.inside(() -> {
             client.subscription.settle(3, 3, Settlement.ACK);
@@ -36,6 +58,6 @@ class RequeueCountsTest {
             queue.leader.purge();
         });
 
-        assertThat(queue.state.requeueCounts().rangeCount()).isZero();
+        assertThat(queue.state.requeueCounts().isEmpty()).isTrue();
     }
 }

@@ -8,6 +8,8 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.core.AcceptTime;
 import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.MessageKey;
@@ -27,11 +29,26 @@ class ReplicaRecordCodecTest {
     private static final MessageId ID = new MessageId(1, 9);
     private static final MessageKey KEY = new MessageKey(0x0102030405060708L, 0x1112131415161718L, 1234, 100);
 
+    private static final QueueEvent DELAYED =
+            new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), new RequeueState(3, 1234));
+
+    private static QueueEvent timed() {
+        AcceptTime time = new AcceptTime(1234, new MessageId(1, 2));
+        return new QueueEvent.Published(message(true), null, 0, false, 0, LiveMessage.NEVER, null, time);
+    }
+
+    private static AuxiliaryState auxiliaryWithTimes() {
+        QueueState state = new QueueState();
+        List.of(new QueueEvent.Reserved(new MessageId(1, 7), 1), DELAYED, timed())
+                .forEach(event -> state.apply(event, ID, removed -> {}));
+        return state.auxiliary();
+    }
+
     static AuxiliaryState auxiliary() {
         QueueState state = new QueueState();
         List.of(
                         new QueueEvent.Reserved(new MessageId(1, 7), 1),
-                        new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), 3),
+                        new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), new RequeueState(3, 0)),
                         new QueueEvent.KeyAdded(new MessageId(1, 4), KEY))
                 .forEach(event -> state.apply(event, ID, removed -> {}));
         return state.auxiliary();
@@ -75,13 +92,17 @@ class ReplicaRecordCodecTest {
                 new ReplicaRecord.DeadLettersSettled(ID, 7, new MessageId(1, 3), runs),
                 new ReplicaRecord.Committed(ID),
                 new ReplicaRecord.Queued(
-                        ID, new QueueEvent.Published(message(true), ORIGIN, 5, false, 0, LiveMessage.NEVER, KEY)),
-                new ReplicaRecord.Queued(ID, new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), 3)),
+                        ID, new QueueEvent.Published(message(true), ORIGIN, 5, false, 0, LiveMessage.NEVER, KEY, null)),
+                new ReplicaRecord.Queued(
+                        ID, new QueueEvent.Requeued(IdRangeSet.range(1, 2, 5), new RequeueState(3, 0))),
                 new ReplicaRecord.Queued(ID, new QueueEvent.Reserved(new MessageId(1, 7), 1)),
                 new ReplicaRecord.Queued(ID, new QueueEvent.Unreserved()),
                 new ReplicaRecord.Queued(ID, new QueueEvent.KeyAdded(new MessageId(1, 4), KEY)),
                 new ReplicaRecord.Queued(ID, new QueueEvent.KeysTrimmed(6)),
-                new ReplicaRecord.CutBegun(ID, ends, new DedupeTables(), auxiliary()));
+                new ReplicaRecord.CutBegun(ID, ends, new DedupeTables(), auxiliary()),
+                new ReplicaRecord.Queued(ID, DELAYED),
+                new ReplicaRecord.Queued(ID, timed()),
+                new ReplicaRecord.CutBegun(ID, ends, new DedupeTables(), auxiliaryWithTimes()));
     }
 
     /** The golden file holds the format on disk and between nodes. A change of this file is a change of the format. */

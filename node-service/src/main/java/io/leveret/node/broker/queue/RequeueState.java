@@ -1,0 +1,16 @@
+package io.leveret.node.broker.queue;
+
+/**
+ * How often a message has been requeued, and when it may be delivered again.
+ *
+ * @param dueAtMillis the wall-clock time of the next retry, {@link #NOT_DELAYED} or {@link #EXHAUSTED}
+ */
+public record RequeueState(long count, long dueAtMillis) {
+    public static final long NOT_DELAYED = 0;
+
+    /** The due time of a message that has exceeded the delivery limit, and only waits to be dead-lettered. */
+    public static final long EXHAUSTED = 1;
+
+    /** The state of a message that was never requeued. */
+    public static final RequeueState NONE = new RequeueState(0, NOT_DELAYED);
+}

@@ -1,0 +1,315 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers a queue's messages in <em>turns</em>. Each turn releases due retries, expires messages, delivers, enforces
+ * the length limits, and logs the settlements. It runs at the end of the event loop batch that made it necessary.
+ *
+ * <p>A turn makes at most {@link #MAX_DELIVERIES_PER_TURN} deliveries; the next turn yields to the executor's other
+ * tasks. Messages are delivered in id order, so a turn stops at a message that is waiting for {@link ReadAhead} or the
+ * {@link DeliveryGate}. Owned by the queue's executor.
+ */
+final class DeliveryLoop {
+    /** Maximum deliveries before yielding the event loop to other queues and sockets. About 1 ms of work. */
+    static final int MAX_DELIVERIES_PER_TURN = 512;
+
+    private static final String LEADER_CHANGED = "the queue's leader has changed";
+
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+    private final ReadySet readySet;
+    private final ReadAhead readAhead;
+    private final SettleBatch settleBatch;
+    private final DeadLetterForwarder deadLetters;
+    private final MessageRemover remover;
+    private final RetryScheduler retries;
+    private final ConsumerRegistry consumers;
+    private final QueueCounters counters;
+    private final DeliveryCounter deliveryCounter;
+    private final ClaimHandler claims;
+    private final DeliveryGate gate;
+    private final DeliveryPause pause;
+    private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
+    private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
+    private final Runnable turnTask = this::runTurn;
+    private boolean isTurnScheduled;
+    private boolean isInTurn;
+    private boolean isTurnRequested;
+    private boolean isServing = true;
+    private boolean isClosed;
+    private MessageId lastPublished;
+    private long lastTurnMillis;
+
+    /** A message being published to a full queue. It is refused unless immediate deliveries make room for it. */
+    private @Nullable Message incoming;
+
+    DeliveryLoop(LeaderDependencies deps, LeaderComponents components) {
+        executor = deps.executor();
+        clock = deps.clock();
+        readySet = components.readySet;
+        readAhead = components.readAhead;
+        settleBatch = components.settleBatch;
+        deadLetters = components.deadLetters;
+        remover = components.remover;
+        retries = components.retries;
+        consumers = components.consumers;
+        counters = components.counters;
+        deliveryCounter = components.deliveryCounter;
+        claims = components.claims;
+        gate = components.gate;
+        pause = components.pause;
+        lastPublished = deps.inheritance().lastId();
+        lastTurnMillis = clock.currentTimeMillis();
+    }
+
+    void setServing(boolean serving) {
+        isServing = serving;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    long lastTurnMillis() {
+        return lastTurnMillis;
+    }
+
+    /** Called for a new message, which does not expire until the next turn has tried to deliver it. */
+    void onPublished(MessageId id) {
+        if (id.compareTo(lastPublished) > 0) {
+            lastPublished = id;
+        }
+        scheduleTurn();
+    }
+
+    /** Called when a subscription starts a batch of deliveries, which the turn must flush. */
+    void onBatchStarted(SubscriptionState subscription) {
+        subscriptionsToFlush.add(subscription);
+    }
+
+    /** Runs a turn now, instead of at the end of the batch, because deliveries may make room for the message. */
+    void makeRoomFor(Message message) {
+        incoming = message;
+        runTurn();
+        incoming = null;
+    }
+
+    /** Returns about how many messages the consumers and pending gets could take now. */
+    int demandCount() {
+        return pendingGets.size()
+                + (pause.isActive() ? 0 : consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED));
+    }
+
+    CompletionStage<Long> get(SubscriptionState subscription) {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        if (isClosed) {
+            result.completeExceptionally(new QueueUnavailableException(LEADER_CHANGED));
+            return result;
+        }
+        if (isTurnScheduled) {
+            runTurn(); // waiting consumers take precedence
+        }
+        pendingGets.add(new PendingGet(subscription, result));
+        if (mayDeliver()) {
+            serveGets();
+        }
+        scheduleTurn();
+        return result;
+    }
+
+    private void serveGets() {
+        remover.expire(true);
+        for (PendingGet get = nextGet(); get != null; get = nextGet()) {
+            if (!mayGet(get.subscription()) || !readySet.hasFirst() || remover.isHeadExpired()) {
+                pendingGets.remove(get);
+                get.complete(-1);
+                continue;
+            }
+            Message message = acquireFirst();
+            if (message == null) {
+                return;
+            }
+            pendingGets.remove(get);
+            deliverFirst(get.subscription(), message);
+            remover.expire(true);
+            get.complete(readySet.count());
+        }
+    }
+
+    /** Returns the oldest basic.get that can be served. Skips those whose subscriber is not writable. */
+    private @Nullable PendingGet nextGet() {
+        for (PendingGet get : pendingGets) {
+            SubscriptionState subscription = get.subscription();
+            if (!mayGet(subscription)
+                    || readySet.count() == 0
+                    || subscription.subscriber().isWritable()) {
+                return get;
+            }
+        }
+        return null;
+    }
+
+    private boolean mayGet(SubscriptionState subscription) {
+        return subscription.isOpen()
+                && !(pause.isActive() && subscription.options().purpose() == Purpose.CLIENT);
+    }
+
+    void scheduleTurn() {
+        if (isInTurn) {
+            // A subscriber can ack from within a delivery. Do not reenter the delivery loop; run it again later.
+            isTurnRequested = true;
+        } else if (!isTurnScheduled && !isClosed) {
+            isTurnScheduled = true;
+            executor.atEndOfBatch(turnTask);
+        }
+    }
+
+    private void runTurn() {
+        isTurnScheduled = false;
+        if (isClosed || isInTurn) {
+            return;
+        }
+        isInTurn = true;
+        lastTurnMillis = clock.currentTimeMillis();
+        isTurnRequested = false;
+        gate.startTurn();
+        if (mayDeliver()) {
+            boolean hasMoreWork = retries.releaseDue();
+            hasMoreWork |= remover.expire(true);
+            hasMoreWork |= deliver();
+            hasMoreWork |= removeUndelivered();
+            gate.endTurn();
+            // Never reset the flag here: a subscriber may have set it during the deliveries above.
+            if (hasMoreWork) {
+                isTurnRequested = true;
+            }
+        }
+        retries.compact();
+        deliveryCounter.flush();
+        settleBatch.flush();
+        deadLetters.onLogged(settleBatch.lastEventId());
+        for (int i = 0; i < subscriptionsToFlush.size(); i++) {
+            subscriptionsToFlush.get(i).flush();
+        }
+        subscriptionsToFlush.clear();
+        readAhead.endTurn(!isTurnRequested);
+        isInTurn = false;
+        if (isTurnRequested && !isTurnScheduled) {
+            isTurnScheduled = true;
+            executor.execute(turnTask);
+        }
+    }
+
+    /** Whether messages may leave the queue. An operator's pause restricts only who gets them. */
+    boolean mayDeliver() {
+        return isServing && !claims.isWaiting();
+    }
+
+    /** Expires and drops the messages that no consumer could take. Returns true if another turn is needed. */
+    private boolean removeUndelivered() {
+        if (gate.isBlocking() && readySet.hasFirst()) {
+            // A consumer will take the first message, so its delivery attempt is not over.
+            remover.endTurn(readySet.first().epoch, readySet.first().index - 1);
+            return false;
+        }
+        long readyBeforeExpiry = readySet.count();
+        boolean hasMoreWork = remover.expire(false);
+        // Delivery stops at an expired message, so continue with the messages behind it.
+        hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
+        hasMoreWork |= remover.dropHead();
+        remover.endTurn(lastPublished.epoch(), lastPublished.index());
+        return hasMoreWork;
+    }
+
+    /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
+    private boolean deliver() {
+        if (!pendingGets.isEmpty()) {
+            serveGets();
+        }
+        int deliveryCount = 0;
+        while (deliveryCount < MAX_DELIVERIES_PER_TURN && deliverOne()) {
+            deliveryCount++;
+        }
+        if (deliveryCount > 0 && readySet.hasFirst()) {
+            readAhead.prefetch(readySet.first());
+        }
+        return deliveryCount == MAX_DELIVERIES_PER_TURN;
+    }
+
+    private boolean deliverOne() {
+        DeliveryScheduler scheduler = consumers.scheduler();
+        if (isClosed || pause.isActive() || !readySet.hasFirst() || !scheduler.hasNext()) {
+            return false;
+        } else if (remover.isHeadExpired() || deadLetters.shouldPauseDeliveries()) {
+            return false;
+        }
+        Message message = acquireFirst();
+        if (message == null) {
+            return false;
+        }
+        SubscriptionState subscription = scheduler.next();
+        if (subscription == null) {
+            return false;
+        }
+        deliverFirst(subscription, message);
+        scheduler.activate(subscription);
+        return true;
+    }
+
+    /** Returns the first ready message, or null while it is waiting for the gate, memory or a disk read. */
+    private @Nullable Message acquireFirst() {
+        if (!gate.admitsFirst()) {
+            return null;
+        }
+        Message resident = readySet.message();
+        return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
+                ? resident
+                : readAhead.acquire(readySet.first());
+    }
+
+    /** Whether the head message cannot wait for memory, because it would be dropped or a publish refused. */
+    private boolean mustDeliverHeadNow() {
+        return remover.isHeadAboutToBeRemoved() || (incoming != null && !remover.fits(incoming));
+    }
+
+    private void deliverFirst(SubscriptionState subscription, Message message) {
+        boolean isRedelivered = readySet.isRedelivered();
+        long epoch = readySet.first().epoch;
+        long index = readySet.first().index;
+        boolean wasReadBack = readySet.takeFirst();
+        if (wasReadBack) {
+            readAhead.onDelivered();
+        }
+        gate.onDelivered(epoch, index);
+        counters.recordDelivery(subscription.options(), isRedelivered);
+        if (subscription.options().isNoAck()) {
+            settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
+        }
+        subscription.deliver(deliveryCounter.withDeliveryCount(message, epoch, index), epoch, index, isRedelivered);
+        if ((wasReadBack || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
+            readAhead.addInFlight(message.memoryBytes());
+        }
+    }
+
+    /** Prevents further turns. */
+    void markClosed() {
+        isClosed = true;
+    }
+
+    void failGets() {
+        pendingGets.forEach(get -> get.fail(LEADER_CHANGED));
+        pendingGets.clear();
+    }
+}

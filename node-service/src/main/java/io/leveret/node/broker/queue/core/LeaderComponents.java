@@ -1,0 +1,80 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.function.IntSupplier;
+
+/** Wires the components that a {@link QueueLeader} shares with its {@link DeliveryLoop}. Owned by the queue's executor. */
+final class LeaderComponents {
+    final QueueCounters counters = new QueueCounters();
+    final ReadySet readySet;
+    final ReadAhead readAhead;
+    final SettleBatch settleBatch;
+    final DeliveryCounter deliveryCounter;
+    final DeadLetterForwarder deadLetters;
+    final MessageRemover remover;
+    final RetryScheduler retries;
+    final ConsumerRegistry consumers;
+    final DeliveryPause pause;
+    final QueueExpiry expiry;
+    final SettlementHandler settlements;
+    final ClaimHandler claims;
+    final DeliveryGate gate;
+
+    /** Calls neither of the callbacks. {@code demand} returns how many messages consumers could take now. */
+    LeaderComponents(LeaderDependencies deps, QueueSettings settings, Runnable scheduleTurn, IntSupplier demand) {
+        SerialExecutor executor = deps.executor();
+        LiveMessages live = deps.state().live();
+        MessageId lastInherited = deps.inheritance().lastId();
+        readySet = new ReadySet(live, lastInherited, deps.inheritance().deliveredIds());
+        readAhead = new ReadAhead(executor, live, deps.reader(), deps.memory(), scheduleTurn);
+        settleBatch = new SettleBatch(deps.log());
+        deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
+        deadLetters = new DeadLetterForwarder(
+                executor,
+                live,
+                deps.reader(),
+                deps.deadLetterSink(),
+                deps.memory().pool(),
+                settleBatch,
+                scheduleTurn);
+        remover = new MessageRemover(deps, readySet, settleBatch, deadLetters, settings, scheduleTurn);
+        remover.markAttempted(lastInherited.epoch(), lastInherited.index());
+        retries = new RetryScheduler(deps, readySet, remover, scheduleTurn);
+        consumers = new ConsumerRegistry(settings.isSingleActive());
+        expiry = new QueueExpiry(executor, deps.clock(), this::isUnused, deps.deletionListener()::onExpired);
+        pause = new DeliveryPause(executor, deps.clock(), () -> {
+            expiry.recordUse();
+            scheduleTurn.run();
+        });
+        settlements = new SettlementHandler(retries, settleBatch, remover, deliveryCounter, counters);
+        claims = new ClaimHandler(deps, readySet, consumers, settlements);
+        gate = new DeliveryGate(deps, readySet, demand);
+        configure(settings);
+    }
+
+    private boolean isUnused() {
+        return consumers.count() == 0 && !pause.isActive();
+    }
+
+    void configure(QueueSettings settings) {
+        remover.configure(settings);
+        deliveryCounter.configure(settings);
+        retries.configure(settings);
+        settlements.configure(settings);
+        expiry.configure(settings.expiresMillis());
+        consumers.setSingleActive(settings.isSingleActive());
+    }
+
+    void close() {
+        readAhead.close();
+        gate.close();
+        deadLetters.close();
+        remover.close();
+        retries.close();
+        pause.close();
+        expiry.stop();
+        consumers.subscriptions().forEach(SubscriptionState::abort);
+    }
+}

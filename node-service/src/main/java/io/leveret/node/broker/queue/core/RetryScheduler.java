@@ -1,0 +1,198 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.model.definition.DelayedRetry;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.runtime.NodeClock;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back requeued messages until their retries are due. The due times are part of the replicated
+ * {@link RequeueState}, from which each leader rebuilds its schedule. One timer serves the whole queue.
+ *
+ * <p>A message that stops retrying early, because it is purged, dropped or taken, leaves a stale entry in the schedule.
+ * That is rebuilt when most of its entries are stale. Owned by the queue's executor.
+ */
+final class RetryScheduler {
+    /** Maximum messages released per turn of the delivery loop, so that other queues are not starved. */
+    private static final int MAX_RELEASES_PER_TURN = 1024;
+
+    private static final int MIN_ENTRIES_TO_REBUILD = 64;
+
+    private final NodeClock clock;
+    private final QueueState state;
+    private final LiveMessages live;
+    private final ReadySet readySet;
+    private final MessageRemover remover;
+    private final WakeupTimer timer;
+    private final DueTimeHeap schedule = new DueTimeHeap();
+    private @Nullable DelayedRetry retry;
+    private long deliveryLimit = QueueSettings.NOT_COUNTED;
+
+    /** The entry with the latest due time, which may be stale. */
+    private MessageId lastId = MessageId.ZERO;
+
+    private long lastDueAtMillis;
+
+    RetryScheduler(LeaderDependencies deps, ReadySet readySet, MessageRemover remover, Runnable scheduleTurn) {
+        this.clock = deps.clock();
+        this.state = deps.state();
+        this.live = state.live();
+        this.readySet = readySet;
+        this.remover = remover;
+        this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
+    }
+
+    /** Applies the settings, also to the messages that are retrying: none waits longer than the new maximum. */
+    void configure(QueueSettings settings) {
+        if (Objects.equals(retry, settings.retry()) && deliveryLimit == settings.deliveryLimit()) {
+            return;
+        }
+        retry = settings.retry();
+        deliveryLimit = settings.deliveryLimit();
+        clearSchedule();
+        state.requeueCounts().forEach((epoch, index, stored) -> {
+            RequeueState requeues = limitDueTime(stored);
+            state.requeueCounts().set(epoch, index, requeues);
+            if (live.isRetrying(epoch, index) || mustWait(requeues)) {
+                reschedule(epoch, index);
+            }
+        });
+    }
+
+    /** Limits a due time that stems from other settings, or from another clock, to the maximum delay. */
+    RequeueState limitDueTime(RequeueState requeues) {
+        long latest = retry == null ? RequeueState.NOT_DELAYED : clock.currentTimeMillis() + retry.maxMillis();
+        return requeues.dueAtMillis() > Math.max(latest, RequeueState.EXHAUSTED)
+                ? new RequeueState(requeues.count(), latest)
+                : requeues;
+    }
+
+    /** Returns the due time after a client's requeue with the given count. */
+    long computeDueTime(long count, Settlement settlement) {
+        DelayedRetry.Type exempt =
+                settlement == Settlement.RETURN ? DelayedRetry.Type.FAILED : DelayedRetry.Type.RETURNED;
+        return retry == null || retry.type() == exempt
+                ? RequeueState.NOT_DELAYED
+                : clock.currentTimeMillis() + retry.delayMillis(count);
+    }
+
+    /** Makes an unacked message ready, or holds it back if it is not due. */
+    void requeue(long epoch, long index, boolean isRedelivered) {
+        RequeueState requeues = state.requeueCounts().get(epoch, index);
+        if (!mustWait(requeues)) {
+            readySet.requeue(epoch, index, isRedelivered);
+        } else if (readySet.holdForRetry(epoch, index)) {
+            addToSchedule(epoch, index, requeues);
+        }
+    }
+
+    /** Applies a message's due time, unless the message is unacked. */
+    void reschedule(long epoch, long index) {
+        if (readySet.take(epoch, index)) {
+            requeue(epoch, index, true);
+        }
+    }
+
+    private boolean mustWait(RequeueState requeues) {
+        if (requeues.dueAtMillis() == RequeueState.EXHAUSTED) {
+            // An earlier leader did not finish dead-lettering it. The next turn does so.
+            return deliveryLimit != QueueSettings.NOT_COUNTED && requeues.count() > deliveryLimit;
+        }
+        return retry != null && requeues.dueAtMillis() > clock.currentTimeMillis();
+    }
+
+    private void addToSchedule(long epoch, long index, RequeueState requeues) {
+        schedule.add(requeues.dueAtMillis(), epoch, index);
+        if (requeues.dueAtMillis() >= lastDueAtMillis) {
+            lastDueAtMillis = requeues.dueAtMillis();
+            lastId = new MessageId(epoch, index);
+        }
+    }
+
+    /** Makes the due messages ready. Returns true if it stopped at {@link #MAX_RELEASES_PER_TURN}. */
+    boolean releaseDue() {
+        if (schedule.size() == 0) {
+            return false;
+        }
+        long now = clock.currentTimeMillis();
+        for (int remaining = MAX_RELEASES_PER_TURN; remaining > 0; remaining--) {
+            if (schedule.size() == 0 || schedule.firstDueAtMillis() > now) {
+                timer.scheduleAt(schedule.size() == 0 ? LiveMessage.NEVER : schedule.firstDueAtMillis());
+                return false;
+            }
+            if (isFirstCurrent()) {
+                release(schedule.firstEpoch(), schedule.firstIndex(), schedule.firstDueAtMillis());
+            }
+            schedule.removeFirst();
+        }
+        return true;
+    }
+
+    private void release(long epoch, long index, long dueAtMillis) {
+        if (dueAtMillis != RequeueState.EXHAUSTED) {
+            readySet.requeue(epoch, index, true);
+        } else if (readySet.take(epoch, index)) {
+            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+        }
+    }
+
+    private boolean isFirstCurrent() {
+        return isCurrent(schedule.firstEpoch(), schedule.firstIndex(), schedule.firstDueAtMillis());
+    }
+
+    private boolean isCurrent(long epoch, long index, long dueAtMillis) {
+        return live.isRetrying(epoch, index)
+                && state.requeueCounts().get(epoch, index).dueAtMillis() == dueAtMillis;
+    }
+
+    /** Frees the memory of stale entries, if they are the majority. */
+    void compact() {
+        if (schedule.size() > 2 * live.retryingCount() + MIN_ENTRIES_TO_REBUILD) {
+            rebuildSchedule();
+        }
+    }
+
+    private void rebuildSchedule() {
+        clearSchedule();
+        state.requeueCounts().forEach((epoch, index, requeues) -> {
+            if (live.isRetrying(epoch, index)) {
+                addToSchedule(epoch, index, requeues);
+            }
+        });
+    }
+
+    private void clearSchedule() {
+        schedule.clear();
+        lastDueAtMillis = 0;
+    }
+
+    /** Returns when a retrying message is due. */
+    long dueAtMillis(MessageId id) {
+        long dueAtMillis = state.requeues(id).dueAtMillis();
+        return dueAtMillis == RequeueState.EXHAUSTED ? clock.currentTimeMillis() : dueAtMillis;
+    }
+
+    QueueStatistics.Retries statistics() {
+        if (live.retryingCount() == 0) {
+            return QueueStatistics.Retries.NONE;
+        }
+        if (!isCurrent(lastId.epoch(), lastId.index(), lastDueAtMillis)) {
+            rebuildSchedule();
+        }
+        while (!isFirstCurrent()) {
+            schedule.removeFirst();
+        }
+        MessageId firstId = new MessageId(schedule.firstEpoch(), schedule.firstIndex());
+        return new QueueStatistics.Retries(
+                live.retryingCount(), live.retryingBytes(), dueAtMillis(firstId), dueAtMillis(lastId));
+    }
+
+    void close() {
+        timer.cancel();
+    }
+}
