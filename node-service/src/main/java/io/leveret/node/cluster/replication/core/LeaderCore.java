@@ -6,19 +6,16 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueLog;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of the replication protocol, for one queue and epoch. It detects resent publishes
- * ({@link PublishDeduplicator}), writes the log ({@link LeaderLog}), confirms publishes once they are committed, and
- * synchronises the mirrors ({@link Reconciliation}). See docs/internals/replication.md, "Publish and confirm".
+ * The leader's side of the replication protocol, for one queue and epoch. It accepts and confirms publishes
+ * ({@link PublisherSessions}), writes the log ({@link LeaderLog}), advances the commit point, and synchronises the
+ * mirrors ({@link Reconciliation}). See docs/internals/replication.md, "Publish and confirm".
  *
  * <pre>
  * start ──► not opened: appends, but commits nothing ──Open applied──► opened: commits ──higher epoch applied──► ended
@@ -38,7 +35,6 @@ public final class LeaderCore implements QueueLog {
     private final long epoch;
     private final Handover handover;
     private final LeaderLog log;
-    private final PublishDeduplicator deduplicator;
     private final ReplicaState state;
     private final LeaderOutput output;
     private final MetadataProposals proposals;
@@ -46,9 +42,7 @@ public final class LeaderCore implements QueueLog {
     private final InSyncSet inSync;
     private final AwaitedJoins awaitedJoins;
     private final Reconciliation reconciliation;
-    private final PendingConfirms awaitingReceipt = new PendingConfirms();
-    private final PendingConfirms awaitingFsync = new PendingConfirms();
-    private final Map<ChannelKey, OriginChannel> channels = new HashMap<>();
+    private final PublisherSessions publishers;
     private final DeadLetterSources deadLetterSources;
     private final Consumer<Event> onCommitted;
 
@@ -56,7 +50,6 @@ public final class LeaderCore implements QueueLog {
     /** Minimum number of in-sync replicas for a confirm. */
     private int requiredInSync;
 
-    private @Nullable OriginChannel cachedChannel;
     private @Nullable MirrorLagDetector lagDetector;
     private boolean isRefusingPublishes;
     private boolean isDelayingTransients;
@@ -91,9 +84,9 @@ public final class LeaderCore implements QueueLog {
         this.awaitedJoins = new AwaitedJoins(inSync);
         awaitedJoins.update(requiredInSync);
         this.log = new LeaderLog(state, inSync, output, rules);
-        this.deduplicator = new PublishDeduplicator(log, output, handover.plannedSinceEpoch(), rules);
         this.reconciliation = new Reconciliation(log, inSync, settings, output, proposals, rules);
         this.deadLetterSources = new DeadLetterSources(log, output);
+        this.publishers = new PublisherSessions(log, inSync, deadLetterSources, handover, output, rules);
         this.onCommitted = reconciliation::onCommitted;
         state.autoResyncMirrors.update(placement);
     }
@@ -119,7 +112,7 @@ public final class LeaderCore implements QueueLog {
                 log.settleDuplicates(duplicates);
             }
         }
-        closeStaleChannels();
+        publishers.closeStaleChannels();
         if (!placement.isOpened()) {
             proposals.proposeOpen(epoch);
         }
@@ -174,158 +167,16 @@ public final class LeaderCore implements QueueLog {
             output.sendNotLeader(message.channel(), message.epoch(), message.session());
         } else if (isRefusingPublishes) {
             refuse(message);
-        } else if (message instanceof OriginMessage.Publish publish) {
-            handlePublish(settings.isQuorum() ? publish.asPersistent() : publish);
-        } else if (message instanceof OriginMessage.Open open) {
-            handleOpen(open);
-        } else if (message instanceof OriginMessage.Settle settle) {
-            handleSettle(settle);
-        } else if (message instanceof OriginMessage.Close close) {
-            handleClose(close);
-        } else if (message instanceof OriginMessage.DeadLettersSettled settled) {
-            if (findChannel(settled.channel(), settled.session()) != null) {
-                deadLetterSources.onDeadLettersSettled(settled);
-            }
+        } else if (message instanceof OriginMessage.Publish publish && settings.isQuorum()) {
+            publishers.handle(publish.asPersistent());
+        } else {
+            publishers.handle(message);
         }
     }
 
-    /** Rejects a request and ends its session, so that no later publish overtakes it. The sender will retry. */
+    /** See {@link PublisherSessions#refuse}. */
     public void refuse(OriginMessage.ToLeader message) {
-        ChannelKey key = message.channel();
-        OriginChannel channel = channels.get(key);
-        if (channel != null && channel.session == message.session()) {
-            channel.session = OriginChannel.NO_SESSION;
-        }
-        output.sendNotLeader(key, message.epoch(), message.session());
-    }
-
-    private void handleOpen(OriginMessage.Open open) {
-        if (isFromEarlierBoot(open.channel())) {
-            return;
-        }
-        if (open.source() != 0) {
-            cachedChannel = null;
-            if (rules.isEnabled(ProtocolRule.FORMER_SOURCES_ARE_REFUSED) && !deadLetterSources.admit(open, channels)) {
-                return;
-            }
-        }
-        OriginChannel channel = channels.computeIfAbsent(open.channel(), OriginChannel::new);
-        if (open.session() > channel.session) {
-            channel.session = open.session();
-            channel.lastNumber = 0;
-            channel.source = open.source();
-            channel.sourceEpoch = open.sourceEpoch();
-        }
-    }
-
-    private @Nullable OriginChannel findChannel(ChannelKey key, long session) {
-        OriginChannel channel = cachedChannel;
-        if (channel == null || !channel.key.equals(key)) {
-            channel = channels.get(key);
-            cachedChannel = channel;
-        }
-        if (!rules.isEnabled(ProtocolRule.PUBLISH_NEEDS_SESSION)) {
-            channel = channels.computeIfAbsent(key, OriginChannel::new);
-            channel.session = session;
-        }
-        return channel != null && channel.session == session ? channel : null;
-    }
-
-    private void handlePublish(OriginMessage.Publish publish) {
-        ChannelKey key = publish.channel();
-        OriginChannel channel = findChannel(key, publish.session());
-        if (channel == null) {
-            refuse(publish);
-            return;
-        }
-        long number = publish.number();
-        long previousNumber = channel.lastNumber;
-        channel.lastNumber = number;
-        boolean isPersistent = publish.message().isPersistent() && state.isDurable();
-        MessageId awaitedEvent = deduplicator.process(publish, channel);
-        if (awaitedEvent == null) {
-            output.sendResult(key, number, number, false);
-        } else if (isPersistent && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
-            awaitingFsync.add(awaitedEvent, channel, number, previousNumber);
-        } else {
-            awaitingReceipt.add(awaitedEvent, channel, number, previousNumber);
-        }
-    }
-
-    /** Settles the messages that a transaction has acked. */
-    private void handleSettle(OriginMessage.Settle settle) {
-        OriginChannel channel = findChannel(settle.channel(), settle.session());
-        if (channel == null) {
-            refuse(settle);
-            return;
-        }
-        long previousNumber = channel.lastNumber;
-        channel.lastNumber = settle.number();
-        boolean isKnown = canConfirmAcks(settle.ids());
-        output.settle(settle.ids());
-        if (!isKnown && rules.isEnabled(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
-            output.sendResult(channel.key, settle.number(), settle.number(), false);
-        } else if (rules.isEnabled(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {
-            awaitingFsync.add(state.end(), channel, settle.number(), previousNumber);
-        } else {
-            output.sendResult(channel.key, settle.number(), settle.number(), true);
-        }
-    }
-
-    /**
-     * Returns whether a transaction's acks for these message ids may be confirmed. That is safe for ids from this
-     * leader's own log, which are settled by now. Any other id may belong to an uncommitted publish, which would be
-     * resent, so that the acked message would return under another id.
-     */
-    private boolean canConfirmAcks(IdRangeSet ids) {
-        boolean[] isSafe = {
-            ids.minus(state.knownIds()).isEmpty()
-                    && ids.intersection(state.dedupe().duplicateIds()).isEmpty()
-        };
-        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
-            MessageId from = new MessageId(
-                    fromEpoch, Math.max(fromIndex, state.epochEnds().lastIndex(fromEpoch) + 1));
-            MessageId to = new MessageId(toEpoch, toIndex);
-            if (from.compareTo(to) <= 0) {
-                isSafe[0] &= IdRangeSet.range(from, to)
-                        .minus(state.liveIds(from, to))
-                        .isEmpty();
-            }
-        });
-        return isSafe[0];
-    }
-
-    private void handleClose(OriginMessage.Close close) {
-        OriginChannel channel = findChannel(close.channel(), close.session());
-        if (channel == null) {
-            refuse(close);
-            return;
-        }
-        DedupeChannel table = state.dedupe().channel(close.channel());
-        if (table != null && !table.isClosed) {
-            log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), close.channel(), false));
-        }
-        awaitingReceipt.add(state.end(), channel, close.number(), channel.lastNumber);
-        channel.lastNumber = close.number();
-        channels.remove(channel.key);
-        cachedChannel = null;
-    }
-
-    /** Closes the channels of nodes that have restarted, since their publishes will never be resent. */
-    private void closeStaleChannels() {
-        channels.keySet().removeIf(this::isFromEarlierBoot);
-        cachedChannel = null;
-        List<ChannelKey> stale = new ArrayList<>();
-        state.dedupe().forEachOpenChannel(key -> {
-            if (isFromEarlierBoot(key)) {
-                stale.add(key);
-            }
-        });
-        stale.forEach(key -> log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), key, true)));
-    }
-
-    private boolean isFromEarlierBoot(ChannelKey key) {
-        return inSync.placement().boots().getOrDefault(key.node(), 0L) > key.boot();
+        publishers.refuse(message);
     }
 
     // ---- metadata and time
@@ -340,7 +191,7 @@ public final class LeaderCore implements QueueLog {
         inSync.updatePlacement(newPlacement);
         updateRequiredInSync();
         if (hasNewBoots) {
-            closeStaleChannels();
+            publishers.closeStaleChannels();
         }
         return true;
     }
@@ -439,7 +290,7 @@ public final class LeaderCore implements QueueLog {
     }
 
     private boolean hasPendingCommit() {
-        return state.tailSize() > 0 || !awaitingFsync.isEmpty() || !awaitingReceipt.isEmpty();
+        return state.tailSize() > 0 || publishers.hasPendingConfirms();
     }
 
     /** Returns whether nothing is waiting for a commit, a mirror or the metadata, so that ticks are not urgent. */
@@ -554,11 +405,8 @@ public final class LeaderCore implements QueueLog {
         boolean hasEnoughInSync = placement.inSyncCount() >= requiredInSync;
         // Too few replicas are in sync. If an evicted mirror may rejoin soon, wait for it instead of nacking.
         boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
-        if (!isJoinAwaited && (!awaitingReceipt.isEmpty() || !awaitingFsync.isEmpty())) {
-            if (!isDelayingTransients) {
-                awaitingReceipt.completeUpTo(log.committed(), hasEnoughInSync, output);
-            }
-            awaitingFsync.completeUpTo(log.durable(), hasEnoughInSync, output);
+        if (!isJoinAwaited && publishers.hasPendingConfirms()) {
+            publishers.completeCommitted(hasEnoughInSync, isDelayingTransients);
         }
         if (hasAdvanced && !inSync.streamingSessions().isEmpty()) {
             output.onCommitted(inSync.streamingSessions());
