@@ -72,6 +72,7 @@ public final class FileJournal implements Journal {
     private long commitTarget;
 
     private boolean hasWaited;
+    private boolean hasJustWritten;
 
     FileJournal(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faultHandler) {
         this(storage, settings, clock, faultHandler, null);
@@ -179,8 +180,13 @@ public final class FileJournal implements Journal {
             hasWaited = true;
             return settings.maxSyncDelayNanos();
         }
-        hasWaited = false;
         log.markEnd();
+        hasWaited = hasJustWritten;
+        if (hasJustWritten) {
+            // A timed wait covers the next appends. Otherwise the first one would wake this thread before its commit.
+            hasJustWritten = false;
+            return settings.maxSyncDelayNanos();
+        }
         isAsleep = true;
         // Recheck after setting the flag: a concurrent append either sees the flag or is seen here.
         return hasWork() ? 0 : Worker.UNTIL_WOKEN;
@@ -205,6 +211,7 @@ public final class FileJournal implements Journal {
             return fail(e.getMessage(), e);
         }
         isDiskFull = false;
+        hasJustWritten = true;
         long durable = log.durable();
         for (LongConsumer listener : durableListeners) {
             listener.accept(durable);
