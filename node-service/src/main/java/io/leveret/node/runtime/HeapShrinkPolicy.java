@@ -15,6 +15,9 @@ final class HeapShrinkPolicy {
     /** CPU usage below which the process counts as idle: a fifth of a core. */
     private static final long IDLE_CPU_NANOS = PERIOD.toNanos() / 5;
 
+    /** CPU usage that suggests light traffic, which the collector's pauses would disturb: a twentieth of a core. */
+    private static final long LIGHT_CPU_NANOS = PERIOD.toNanos() / 20;
+
     /** Shrinking stops once a period frees less than 1/50 of the heap. */
     private static final int MIN_PROGRESS_DIVISOR = 50;
 
@@ -41,12 +44,18 @@ final class HeapShrinkPolicy {
     private int periodsToWait = PERIODS_AFTER_LOAD;
 
     private int repeats;
+    /** Number of periods by which light traffic has postponed the next shrink. */
+    private int postponedPeriods;
 
     /** Returns whether to shrink the heap now. True as long as it helps, as G1 needs ten or more GCs to compact. */
     boolean onSample(Sample current) {
-        if (current.cpuNanos - previous.cpuNanos >= IDLE_CPU_NANOS) {
+        long cpuNanos = current.cpuNanos - previous.cpuNanos;
+        if (cpuNanos >= IDLE_CPU_NANOS) {
             periodsToWait = PERIODS_AFTER_LOAD;
             repeats = 0;
+            postponedPeriods = 0;
+        } else if (periodsToWait == 1 && cpuNanos >= LIGHT_CPU_NANOS && postponedPeriods < PERIODS_BETWEEN_SHRINKS) {
+            postponedPeriods++;
         } else if (periodsToWait > 0) {
             periodsToWait--;
         } else if (!current.isSmallerThan(previous)) {

@@ -34,6 +34,14 @@ class HeapShrinkPolicyTest {
     }
 
     @Test
+    void lightTrafficPostponesTheShrinkAfterLoadButNotForever() {
+        assertThat(shrinks(50, BUSY / 10)).isEmpty();
+        assertThat(shrinks(1, 0)).containsExactly(1);
+        assertThat(shrinks(1, BUSY)).isEmpty();
+        assertThat(shrinks(250, BUSY / 10)).containsExactly(126, 247);
+    }
+
+    @Test
     void shrinkingGoesOnWhileItFreesMemory() {
         assertThat(shrinks(6, 0)).containsExactly(6);
         for (int period = 0; period < 5; period++) {
