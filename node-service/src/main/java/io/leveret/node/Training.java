@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,6 +43,8 @@ public final class Training {
 
     private static final int PROFILED_MESSAGES = 40_000;
     private static final int PROFILED_ROUNDS = 120;
+    private static final int MESSAGES_PER_RECONNECT = 100;
+    private static final int RECONNECTING_THREADS = 16;
     private static final int NODE_COUNT = 3;
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORTS_PER_NODE = 6;
@@ -82,10 +85,28 @@ public final class Training {
                 cleanup.add(NodeLog.suppressNonErrors());
                 List<NodeConfig> nodes = configure(dir, 2);
                 start(nodes, cleanup);
-                newClients(nodes).runBatched(messages);
+                TrainingClients clients = newClients(nodes);
+                clients.runBatched(messages);
+                reconnectConcurrently(clients, messages / MESSAGES_PER_RECONNECT);
             }
         } catch (Exception e) {
             LOG.warn("JIT warm-up failed, so the first messages will be slower: {}", e.toString());
+        }
+    }
+
+    /** Concurrent clients also exercise the batching of metadata changes, and share their fsyncs. */
+    private static void reconnectConcurrently(TrainingClients clients, int count) throws Exception {
+        try (WorkerPool pool = new WorkerPool("training", RECONNECTING_THREADS, 1)) {
+            List<FutureTask<Boolean>> tasks = Stream.generate(() -> new FutureTask<>(() -> {
+                        clients.runReconnects(1 + count / RECONNECTING_THREADS);
+                        return true;
+                    }))
+                    .limit(RECONNECTING_THREADS)
+                    .toList();
+            tasks.forEach(pool::execute);
+            for (FutureTask<Boolean> task : tasks) {
+                task.get();
+            }
         }
     }
 

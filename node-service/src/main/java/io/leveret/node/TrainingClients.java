@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The client workload for warming up the JIT, given the AMQP port of each node. The JIT compiles only branches that
- * were executed, so the clients switch nodes often. Not thread-safe.
+ * were executed, so the clients switch nodes often.
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
     /** Number of combinations of connecting a publisher and a consumer to either the leader's or a mirror's node. */
@@ -64,6 +64,19 @@ record TrainingClients(String host, List<Integer> ports, String password) {
                     publishAndGet(openPublisher(connection, queue), queue);
                     deleteQueue(channel, queue);
                 }
+            }
+        }
+    }
+
+    /** Connects clients that each set up an exclusive queue and consume from it, as they do after an outage. */
+    void runReconnects(int clients) throws ClientException {
+        for (int client = 0; client < clients; client++) {
+            try (RemoteBrokerConnection connection = connect(client % ports.size())) {
+                TrainingChannel channel = new TrainingChannel(connection);
+                String queue = declareExclusiveQueue(channel, "events." + client + ".#");
+                channel.call(new QueueMethod.Bind(queue, "amq.direct", queue, false, Map.of()));
+                channel.call(new BasicMethod.Qos(0, BATCH_SIZE, false));
+                channel.consume(queue, client % 2 == 0);
             }
         }
     }
