@@ -18,7 +18,7 @@ public final class KeyedStream {
 
     public static void main(String[] args) throws Exception {
         String queue = args[2];
-        AtomicLong received = new AtomicLong();
+        Semaphore received = new Semaphore(0);
         try (Connection publishing = connect(args[0]);
                 Connection consuming = connect(args[1])) {
             Channel consumer = consuming.createChannel();
@@ -27,17 +27,19 @@ public final class KeyedStream {
                     queue,
                     false,
                     (tag, delivery) -> {
-                        if (received.incrementAndGet() % 50 == 0) {
+                        received.release();
+                        if (delivery.getEnvelope().getDeliveryTag() % 50 == 0) {
                             consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), true);
                         }
                     },
                     tag -> {});
-            publish(publishing.createChannel(), queue, Long.parseLong(args[3]));
-            System.out.println(received);
+            int published = publish(publishing.createChannel(), queue, Long.parseLong(args[3]));
+            received.acquire(published);
+            System.out.println(published);
         }
     }
 
-    private static void publish(Channel channel, String queue, long seconds) throws Exception {
+    private static int publish(Channel channel, String queue, long seconds) throws Exception {
         Semaphore window = new Semaphore(MAX_UNCONFIRMED);
         AtomicLong highestConfirmed = new AtomicLong();
         channel.confirmSelect();
@@ -55,6 +57,7 @@ public final class KeyedStream {
             channel.basicPublish("", queue, properties, body);
         }
         channel.waitForConfirmsOrDie();
+        return (int) channel.getNextPublishSeqNo() - 1;
     }
 
     private static Connection connect(String port) throws Exception {

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Prints the CPU time per message of several builds of Leveret, for a mirrored and an unmirrored queue.
+"""Prints the CPU time per message of several builds of Leveret, at saturation and at a steady rate.
 
 usage: benchmarks/cost.py PERFTEST_CLASS_PATH NAME=PORT ...
 
@@ -11,8 +11,10 @@ from pathlib import Path
 from statistics import median
 
 from compare import ROUNDS, Cluster, report, stream
+from rates import start_generator
 
 SECONDS = 10
+STEADY_RATE = 1000
 # The figures of new nodes fall for about so long.
 WARM_UP_ROUNDS = 5
 # The JIT compiler is left out, because it is not done in so short a time.
@@ -41,8 +43,23 @@ def measure(scenario: str, clusters: list[Cluster], consumer_node: int) -> None:
         report(scenario, "µs", cluster, median(figures))
 
 
+def measure_steady_rate(clusters: list[Cluster]) -> None:
+    with start_generator(sys.argv[1]) as generator:
+
+        def sample(cluster: Cluster) -> float:
+            with generator.stream(cluster, STEADY_RATE, SECONDS):
+                before = cpu_nanos(cluster)
+                generator.finish()
+                return (cpu_nanos(cluster) - before) / 1000 / (STEADY_RATE * SECONDS)
+
+        rounds = [[sample(each) for each in clusters] for _ in range(ROUNDS)]
+    for cluster, figures in zip(clusters, zip(*rounds)):
+        report(f"Mirrored, {STEADY_RATE} messages/s", "µs", cluster, median(figures))
+
+
 def main(clusters: list[Cluster]) -> None:
     measure("Mirrored, consumer on another node", clusters, consumer_node=1)
+    measure_steady_rate(clusters)
     for each in clusters:
         each.request("DELETE", "policies/%2f/compare", {})
     measure("Unmirrored, consumer at the leader", clusters, consumer_node=0)

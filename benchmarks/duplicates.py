@@ -9,12 +9,14 @@ The clusters are as for compare.py, and take turns. A release without the featur
 import subprocess
 import sys
 from pathlib import Path
+from random import Random
 from statistics import median
 
-from compare import JAVA, QUEUE, ROUNDS, Cluster, report
+from compare import JAVA, QUEUE, Cluster, report
 from cost import cpu_nanos
 
-SECONDS = 6
+SECONDS = 3
+ROUNDS = 7
 WARM_UP_ROUNDS = 2
 QUEUES: dict[str, dict[str, object]] = {
     "Mirrored": {},
@@ -51,11 +53,13 @@ def cpu_micros(cluster: Cluster, arguments: dict[str, object]) -> float:
 
 def main(clusters: list[Cluster]) -> None:
     cases = [(scenario, cluster) for scenario in QUEUES for cluster in clusters]
-    rounds = [
-        [cpu_micros(cluster, QUEUES[scenario]) for scenario, cluster in cases] for _ in range(WARM_UP_ROUNDS + ROUNDS)
-    ]
-    for (scenario, cluster), samples in zip(cases, zip(*rounds[WARM_UP_ROUNDS:], strict=True), strict=True):
-        report(scenario, "µs", cluster, median(samples))
+    samples: dict[tuple[str, Cluster], list[float]] = {case: [] for case in cases}
+    for number in range(WARM_UP_ROUNDS + ROUNDS):
+        # A turn pays for the compaction and compilation that the previous one left behind, so vary the order.
+        for scenario, cluster in Random(number).sample(cases, len(cases)):
+            samples[scenario, cluster].append(cpu_micros(cluster, QUEUES[scenario]))
+    for (scenario, cluster), values in samples.items():
+        report(scenario, "µs", cluster, median(values[WARM_UP_ROUNDS:]))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,107 @@
+#!/usr/bin/python3
+"""Prints CPU time, latency and system calls per message at steady rates, as medians of several rounds.
+
+usage: benchmarks/rates.py PERFTEST_CLASS_PATH NAME=PORT[:quorum] ...
+
+The clusters are as for compare.py, and take turns. Counting system calls needs perf and root, and has its own round.
+"""
+
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from statistics import median
+from typing import IO, NamedTuple
+
+from compare import QUEUE, Cluster, report
+
+RATES = (200, 1000, 5000)
+ROUNDS = 5
+SECONDS = 5
+WARM_UP_RATE = 2000
+WARM_UP_SECONDS = 40
+# The generator shares the cores with the brokers, so its collector and compiler must stay out of the way.
+JAVA = ["java", "-Xms512m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+
+
+class Latencies(NamedTuple):
+    confirm_p50: float
+    confirm_p99: float
+    delivery_p50: float
+    delivery_p99: float
+
+
+class Generator:
+    """Controls a running SteadyStream.java."""
+
+    def __init__(self, commands: IO[str], output: IO[str]) -> None:
+        self.commands = commands
+        self.output = output
+
+    @contextmanager
+    def stream(self, cluster: Cluster, rate: int, seconds: int) -> Iterator[None]:
+        """Enters when the measured publishes start. Call finish() before leaving."""
+        with cluster.queue():
+            print(QUEUE, cluster.port, rate, seconds, file=self.commands, flush=True)
+            self.skip_to("started")
+            yield
+
+    def finish(self) -> Latencies:
+        self.skip_to("finished")
+        return Latencies(*map(float, self.output.readline().split()))
+
+    def skip_to(self, marker: str) -> None:
+        if not any(line.strip() == marker for line in iter(self.output.readline, "")):
+            sys.exit("the load generator has failed")
+
+
+@contextmanager
+def start_generator(class_path: str) -> Iterator[Generator]:
+    command = [*JAVA, "-cp", class_path, str(Path(__file__).with_name("SteadyStream.java"))]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        if process.stdin and process.stdout:
+            yield Generator(process.stdin, process.stdout)
+
+
+def measure(generator: Generator, cluster: Cluster, rate: int, seconds: int = SECONDS) -> tuple[float, ...]:
+    """Returns the CPU time per message in microseconds, followed by the latencies."""
+    with generator.stream(cluster, rate, seconds):
+        before = cluster.cpu_seconds()
+        latencies = generator.finish()
+        return (1e6 * (cluster.cpu_seconds() - before) / (rate * seconds), *latencies)
+
+
+def count_system_calls(generator: Generator, cluster: Cluster, rate: int) -> float:
+    seconds = SECONDS - 2
+    command = ["perf", "stat", "-x,", "-e", "raw_syscalls:sys_enter", "-p", ",".join(cluster.pids)]
+    with generator.stream(cluster, rate, SECONDS):
+        output = subprocess.check_output([*command, "sleep", str(seconds)], stderr=subprocess.STDOUT, text=True)
+        generator.finish()
+    return int(output.split(",")[0]) / (rate * seconds)
+
+
+def compare_at(rate: int, generator: Generator, clusters: list[Cluster]) -> None:
+    rounds = [[measure(generator, each, rate) for each in clusters] for _ in range(ROUNDS)]
+    for cluster, samples in zip(clusters, zip(*rounds, strict=True), strict=True):
+        cpu, *latencies = map(median, zip(*samples, strict=True))
+        report(f"{rate}/s: CPU per message", "µs", cluster, cpu)
+        for name, millis in zip(Latencies._fields, latencies, strict=True):
+            report(f"{rate}/s: {name.replace('_', ' ')}", "ms", cluster, millis)
+        if shutil.which("perf"):
+            report(f"{rate}/s: system calls", "per message", cluster, count_system_calls(generator, cluster, rate))
+
+
+def main(clusters: list[Cluster]) -> None:
+    with start_generator(sys.argv[1]) as generator:
+        for cluster in clusters:
+            measure(generator, cluster, WARM_UP_RATE, WARM_UP_SECONDS)
+        for rate in reversed(RATES):
+            compare_at(rate, generator, clusters)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    main([Cluster(each) for each in sys.argv[2:]])
