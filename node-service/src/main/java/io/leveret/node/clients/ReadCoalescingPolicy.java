@@ -21,7 +21,7 @@ final class ReadCoalescingPolicy {
     private static final long PERIOD_NANOS = 20 * PAUSE_NANOS;
 
     /** Minimum number of publishes per {@link #PAUSE_NANOS} for pausing between reads to be worthwhile. */
-    private static final int MIN_PUBLISHES = 8;
+    private static final int MIN_PUBLISHES = 3;
 
     /** A read of this size is already a good batch and more data may be waiting, so no pause follows it. */
     private static final int FULL_READ_BYTES = 32 << 10;

@@ -31,7 +31,7 @@ class ReadCoalescingPolicyTest {
 
     @Test
     void aSlowPublisherNeverWaits() {
-        run(5_000, 5, 1_000);
+        run(2_000, 2, 1_000);
         assertThat(pauses).isZero();
     }
 

@@ -137,7 +137,7 @@ final class SimulatedClient {
     void publishDeadLetter(Publisher deadLetters, long number, Message message, boolean isResent) {
         Channel channel = deadLettersOf(deadLetters);
         node.cluster.ledger(incarnation).named(channel.key, number, message.publishId());
-        channel.core.publish(number, message, isResent, 0);
+        channel.core.publish(number, message, isResent, false, 0);
     }
 
     void deadLettersSettled(Publisher deadLetters, MessageId floor, IdRangeSet settledDeadLetters) {

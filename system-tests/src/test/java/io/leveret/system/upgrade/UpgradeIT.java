@@ -41,6 +41,7 @@ class UpgradeIT {
     private static final String QUORUM = "quorum.1";
 
     private static final List<String> FLAGS_AFTER_1_1 = List.of(
+            "publish_linger",
             "consumer_claims",
             "delayed_retry",
             "local_shovels",

@@ -29,6 +29,11 @@ public interface Publisher {
         return false;
     }
 
+    /** Whether the publish that is being sent may wait briefly, to share its fsync with the following ones. */
+    default boolean mayLinger() {
+        return false;
+    }
+
     /** Called every second while this publisher has pending publishes to a queue without a responsive leader. */
     default void onQueueStalled() {}
 

@@ -46,6 +46,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private final PublishPath publishPath;
     private final PublisherConfirms confirms;
     private final PublisherConfirms.Sink confirmSink;
+    private final LingerPolicy lingerPolicy;
     private final BiConsumer<IncomingPublish, RoutedMessage> dispatchCallback = this::dispatch;
     private final Runnable windowListener = this::scheduleBatchEnd;
     /** The queues that this channel has published to, which are notified when it closes. */
@@ -64,6 +65,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     /** The sequence number of the publish currently being sent to its queues. */
     private long currentNumber;
+
+    private boolean mayCurrentLinger;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
@@ -107,6 +110,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
                         () -> context.traceContext(channel.number()),
                         counters);
         this.confirms = new PublisherConfirms(context.window());
+        this.lingerPolicy = new LingerPolicy(context.clock().nanoTime());
     }
 
     @Override
@@ -272,6 +276,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /** Assigns a sequence number to a publish, and sends it to its queues. */
     private void send(IncomingPublish publish, RoutedMessage routed, boolean isReserved) {
         Message message = routed.message();
+        mayCurrentLinger = transaction == null
+                && lingerPolicy.recordPublish(context.clock().nanoTime(), confirms.pendingCount());
         long number = confirms.open(context.window().add(routed, isReserved));
         if (routed.queues().isEmpty()) {
             returnOrDrop(publish.isMandatory(), message, routed.replies().isEmpty());
@@ -281,6 +287,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         confirms.onRouted(number, routed.destinationCount());
         scheduleBatchEnd();
         context.readingGate().onPublished();
+    }
+
+    @Override
+    public boolean mayLinger() {
+        return mayCurrentLinger;
     }
 
     @Override

@@ -63,6 +63,8 @@ public enum Feature {
     /** An older node cannot apply {@link ClusterCommand.ChangeMember}, or read a resized quorum queue in a snapshot. */
     QUORUM_MEMBERS("Add and remove the members of a quorum queue"),
 
+    /** An older node closes the inter-node link if a publish is flagged as lingering. */
+    PUBLISH_LINGER("Replicate a steady stream of publishes in batches"),
     /** An older node cannot decode claims, reservations and delivery counts. */
     CONSUMER_CLAIMS("Let consumers keep their unacked messages when a queue's leader changes"),
 

@@ -1,6 +1,8 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplicas;
@@ -44,6 +46,10 @@ final class OriginContext {
 
     void setNodeNumbers(NodeNumbers updated) {
         nodeNumbers = updated;
+    }
+
+    boolean isLingerEnabled() {
+        return new FeatureFlags(store.cluster()).isEnabled(Feature.PUBLISH_LINGER);
     }
 
     NodeName self() {

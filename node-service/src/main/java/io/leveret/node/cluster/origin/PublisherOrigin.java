@@ -105,7 +105,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     void publish(long number, Message message, boolean isResent) {
         prepareToSend();
-        core.publish(number, message, isResent, nowNanos);
+        core.publish(number, message, isResent, publisher.mayLinger() && context.isLingerEnabled(), nowNanos);
     }
 
     void settle(long number, IdRangeSet ids) {

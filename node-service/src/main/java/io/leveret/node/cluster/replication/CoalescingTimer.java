@@ -4,18 +4,24 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Runs tasks within a maximum delay, using one timer for all queues of an event loop. Owned by the loop. */
 final class CoalescingTimer {
     private final SerialExecutor executor;
-    private final long delayNanos;
+    private final LongSupplier delayNanos;
 
     /** Contains each task at most once. */
     private List<Task> scheduledTasks = new ArrayList<>();
 
     CoalescingTimer(SerialExecutor executor, Duration maxDelay) {
+        this(executor, maxDelay::toNanos);
+    }
+
+    /** @param delayNanos called each time that the timer starts */
+    CoalescingTimer(SerialExecutor executor, LongSupplier delayNanos) {
         this.executor = executor;
-        this.delayNanos = maxDelay.toNanos();
+        this.delayNanos = delayNanos;
     }
 
     /** A task that runs once per timer expiry, however often it was scheduled. */
@@ -31,7 +37,7 @@ final class CoalescingTimer {
             if (!isScheduled) {
                 isScheduled = true;
                 if (scheduledTasks.isEmpty()) {
-                    executor.schedule(CoalescingTimer.this::runAll, delayNanos);
+                    executor.schedule(CoalescingTimer.this::runAll, delayNanos.getAsLong());
                 }
                 scheduledTasks.add(this);
             }

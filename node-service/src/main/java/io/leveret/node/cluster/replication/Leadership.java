@@ -84,10 +84,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final Map<Integer, SyncRateMeter> syncRates = new HashMap<>();
 
     private final CoalescingTimer.Task delayedFlush;
+    private final CoalescingTimer.Task lazyCommitPoint;
     private final CoalescingTimer.Task lagCheck;
 
     /** Whether a client may be waiting for an event of this batch. Consumer acks only set this in a transaction. */
     private boolean needsImmediateFlush;
+    /** Whether the publish that is being handled may linger. */
+    private boolean isLingering;
 
     private @Nullable ConfirmTrace trace;
 
@@ -106,7 +109,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         Inheritance inheritance = inherit(placement);
         this.isPlanned = inheritance.isPlanned();
         this.core = new LeaderCore(
-                state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
+                state,
+                placement,
+                policy.replication(),
+                this,
+                new LeaderProposals(replica.incarnation(), replica.executor(), context));
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
@@ -140,7 +147,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 () -> context.deliveredIdsFile.isRecorded(replica.generation()));
         Runnable scheduleEndOfBatch = () -> replica.endOfBatchTask().schedule();
         this.admission = new AdmissionQueue(
-                replica, core, driver::onOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
+                replica, core, this::handleOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
         this.autoDelete = new AutoDelete(
@@ -150,6 +157,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 placement.isOpened(),
                 deleter);
         this.delayedFlush = disk.loop().shortDelay().newTask(replica.executor().withErrorHandling(this::flushAll));
+        this.lazyCommitPoint =
+                disk.loop().longDelay().newTask(replica.executor().withErrorHandling(this::sendCommitPointIfIdle));
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
@@ -221,6 +230,15 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     void onOriginMessage(OriginMessage.ToLeader message) {
         admission.add(message);
+    }
+
+    private void handleOriginMessage(OriginMessage.ToLeader message) {
+        isLingering = message instanceof OriginMessage.Publish publish && publish.mayLinger();
+        if (isLingering) {
+            disk.loop().onLingeringPublish();
+        }
+        driver.onOriginMessage(message);
+        isLingering = false;
     }
 
     AdmissionQueue admissionQueue() {
@@ -318,11 +336,21 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
+    /** While events keep flowing, the next frame carries the commit point, which saves a wake-up on each mirror. */
+    private void sendCommitPointIfIdle() {
+        if (streams.pollActivity()) {
+            lazyCommitPoint.schedule();
+        } else {
+            flushAll();
+        }
+    }
+
     /** Whether no client waits for the record, so that it may share a frame and an fsync with the next publish. */
-    private static boolean isDeferrable(ReplicaRecord record) {
+    private boolean isDeferrable(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
                 && ((queued.event() instanceof QueueEvent.Requeued requeued
                                 && requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED)
+                        || (isLingering && queued.event() instanceof QueueEvent.Published)
                         || (queued.event() instanceof QueueEvent.Settled settled
                                 && settled.reason() == QueueEvent.Reason.ACKED));
     }
@@ -532,7 +560,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     @Override
     public void onCommitted(List<MirrorSession> sessions) {
         streams.onCommitted(sessions);
-        delayedFlush.schedule();
+        (streams.isCommitPointUrgent() ? delayedFlush : lazyCommitPoint).schedule();
     }
 
     @Override

@@ -92,7 +92,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 peers,
                 new EndOfBatchTask(executor, this::endOfBatch));
         this.bodyEvictor = new BodyEvictor(components, policy);
-        this.successorSelector = new SuccessorSelector(new LeaderProposals(initial.incarnation(), context));
+        this.successorSelector = new SuccessorSelector(new LeaderProposals(initial.incarnation(), executor, context));
         this.rebuild = new ReplicaRebuild(initial.name(), initial.incarnation(), initial.generation(), context, peers);
         if (!initial.isRecovered()) {
             executor.execute(disk::startStream);

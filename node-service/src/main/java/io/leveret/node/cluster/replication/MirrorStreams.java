@@ -24,6 +24,9 @@ final class MirrorStreams {
     /** Maximum frame size, which matches one socket write. A single event may exceed it. */
     private static final int MAX_FRAME_BYTES = 128 << 10;
 
+    /** A mirror keeps events in memory until they are committed, so it soon learns the commit of a larger frame. */
+    private static final int MAX_LAZY_COMMIT_BYTES = 4 << 10;
+
     private final ReplicaContext context;
     private final ReplicaLinks links;
     private final MirrorWindows windows;
@@ -40,9 +43,15 @@ final class MirrorStreams {
     private boolean hasMerged;
 
     private MessageId lastEvent = MessageId.ZERO;
+    private MessageId lastSentEvent = MessageId.ZERO;
 
     /** The sessions that have not been sent the latest commit point. */
     private List<MirrorSession> awaitingCommit = List.of();
+
+    /** Size of the events that were sent since the mirrors last learned that everything before them is committed. */
+    private long unannouncedBytes;
+
+    private boolean hasSentEvents;
 
     MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
         this.context = replica.context();
@@ -73,6 +82,18 @@ final class MirrorStreams {
     /** Called when the commit point advances. It is sent with the next events, or by {@link #flushAll}. */
     void onCommitted(List<MirrorSession> sessions) {
         awaitingCommit = sessions;
+    }
+
+    /** Whether the mirrors hold too much uncommitted data for the commit point to wait for further events. */
+    boolean isCommitPointUrgent() {
+        return unannouncedBytes > MAX_LAZY_COMMIT_BYTES;
+    }
+
+    /** Returns whether events were sent since the last call. */
+    boolean pollActivity() {
+        boolean wasActive = hasSentEvents;
+        hasSentEvents = false;
+        return wasActive;
     }
 
     /** Sends the buffered events, if any. */
@@ -111,6 +132,9 @@ final class MirrorStreams {
         if (sessions.equals(awaitingCommit)) {
             awaitingCommit = List.of();
         }
+        unannouncedBytes = (core.committed().compareTo(lastSentEvent) < 0 ? unannouncedBytes : 0) + bufferedBytes;
+        lastSentEvent = lastEvent;
+        hasSentEvents |= eventCount > 0;
         buffers.clear();
         eventCount = 0;
         bufferedBytes = 0;

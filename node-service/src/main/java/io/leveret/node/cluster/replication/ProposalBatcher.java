@@ -98,6 +98,14 @@ final class ProposalBatcher {
         return new ClusterCommand.Shrink(steps);
     }
 
+    /**
+     * Runs a task that proposes at the end of the caller's batch. The replicas of another event loop then share a
+     * command, whereas this executor could keep up with single steps, and propose each one separately.
+     */
+    void handOver(SerialExecutor caller, Runnable proposal) {
+        caller.handOver(executor, proposal);
+    }
+
     /** Proposes to open the epoch, which lets its leader commit. All proposal methods are thread-safe. */
     void open(long incarnation, long epoch) {
         opens.add(new ClusterCommand.Open.Step(incarnation, epoch));
@@ -156,7 +164,7 @@ final class ProposalBatcher {
         }
 
         void add(S step) {
-            executor.execute(() -> {
+            executor.run(() -> {
                 if (!inFlight.contains(step) && pending.add(step)) {
                     schedule();
                 }

@@ -23,13 +23,15 @@ final class ReplicaLoop {
         boolean tick(long nowNanos);
     }
 
-    private static final Duration SHORT_DELAY = Duration.ofMillis(5);
+    private static final Duration LONG_DELAY = Duration.ofMillis(25);
 
     /** Idle replicas are ticked only once per this many ticks. Otherwise 10,000 of them would use 10% of a core. */
     static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
+    private final LingerWindow lingerWindow = new LingerWindow();
     private final CoalescingTimer shortDelay;
+    private final CoalescingTimer longDelay;
     private final CoalescingTimer lagCheckTimer;
     private final CoalescingTimer.Task delayedCommit;
     private final Journal journal;
@@ -52,7 +54,8 @@ final class ReplicaLoop {
         this.lagCheckTimer = new CoalescingTimer(executor, lagCheckInterval);
         this.executor = executor;
         this.journal = journal;
-        this.shortDelay = new CoalescingTimer(executor, SHORT_DELAY);
+        this.shortDelay = new CoalescingTimer(executor, lingerWindow::start);
+        this.longDelay = new CoalescingTimer(executor, LONG_DELAY);
         this.delayedCommit = shortDelay.newTask(() -> {
             if (hasUncommittedRecords) {
                 scheduleCommit();
@@ -81,6 +84,16 @@ final class ReplicaLoop {
     /** Returns a timer that briefly defers non-urgent work, so that it shares a frame and fsync with a publish. */
     CoalescingTimer shortDelay() {
         return shortDelay;
+    }
+
+    /** Counts a publish that waits for the {@link #shortDelay}. */
+    void onLingeringPublish() {
+        lingerWindow.recordPublish();
+    }
+
+    /** Returns a timer for work that the next publish usually makes unnecessary. */
+    CoalescingTimer longDelay() {
+        return longDelay;
     }
 
     CoalescingTimer lagCheckTimer() {

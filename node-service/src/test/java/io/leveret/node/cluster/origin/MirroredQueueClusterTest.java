@@ -14,6 +14,7 @@ import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
@@ -426,6 +427,27 @@ class MirroredQueueClusterTest {
             TestSubscriber all = cluster.node("b").subscriber("q", 0).acking().start(0);
             await().untilAsserted(() -> assertThat(all.deliveries).hasSize(3000));
             assertThat(all.bodies()).isEqualTo(bodies(filler, 1, 3000));
+        }
+    }
+
+    @Test
+    void lingeringPublishesAreReplicatedAndConfirmedWithoutFurtherTraffic() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
+            cluster.enable(Feature.PUBLISH_LINGER);
+            cluster.declare("q", "a", "b", "c");
+            for (String node : List.of("a", "b")) {
+                TestPublisher publisher = cluster.node(node).publisher("q", 0);
+                publisher.mayLinger = true;
+                publisher.publish(1, node, true);
+                awaitConfirmed(publisher, 1);
+                publisher.publish(1, node, false);
+                awaitConfirmed(publisher, 2);
+            }
+
+            cluster.kill("a");
+
+            TestSubscriber all = cluster.node("c").subscriber("q", 0).start(0);
+            await().untilAsserted(() -> assertThat(all.bodies()).containsExactly("a1", "a2", "b1", "b2"));
         }
     }
 

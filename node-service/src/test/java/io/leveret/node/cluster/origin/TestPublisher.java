@@ -19,6 +19,7 @@ final class TestPublisher implements Publisher {
     final AtomicLong published = new AtomicLong();
 
     volatile boolean isStallReported;
+    volatile boolean mayLinger;
 
     TestPublisher(QueueHandle queue, SerialExecutor executor) {
         this.queue = queue;
@@ -44,6 +45,11 @@ final class TestPublisher implements Publisher {
 
     void close() {
         executor.execute(() -> queue.onPublisherClosed(this));
+    }
+
+    @Override
+    public boolean mayLinger() {
+        return mayLinger;
     }
 
     @Override

@@ -98,20 +98,23 @@ public final class OriginCore {
 
     /** Adds a publish. Its number must be higher than all previous ones. */
     public void publish(long number, Message message, long nowNanos) {
-        publish(number, message, false, nowNanos);
+        publish(number, message, false, false, nowNanos);
     }
 
-    /** Adds a publish. {@code isResent} is true if the message was sent before under another number or channel. */
-    public void publish(long number, Message message, boolean isResent, long nowNanos) {
-        add(number, message, isResent, nowNanos);
+    /**
+     * Adds a publish. {@code isResent} is true if the message was sent before under another number or channel.
+     * {@code mayLinger} applies only if it can be sent immediately.
+     */
+    public void publish(long number, Message message, boolean isResent, boolean mayLinger, long nowNanos) {
+        add(number, message, isResent, mayLinger, nowNanos);
     }
 
     /** Adds a transaction's consumer acks, by message id. They are numbered and confirmed like a publish. */
     public void settle(long number, IdRangeSet ids, long nowNanos) {
-        add(number, ids, false, nowNanos);
+        add(number, ids, false, false, nowNanos);
     }
 
-    private void add(long number, Object payload, boolean wasSent, long nowNanos) {
+    private void add(long number, Object payload, boolean wasSent, boolean mayLinger, long nowNanos) {
         if (number <= lastNumber) {
             throw new IllegalStateException("publish " + number + " after " + lastNumber);
         }
@@ -130,7 +133,7 @@ public final class OriginCore {
         deadlines[slot] = nowNanos + deadlineNanos;
         pendingCount++;
         if (isOpen) {
-            send(slot);
+            send(slot, mayLinger);
         }
     }
 
@@ -183,7 +186,7 @@ public final class OriginCore {
             resend();
         } else {
             for (int i = count - 1; i >= 0 && isOpen; i--) {
-                send(slot(i));
+                send(slot(i), false);
             }
         }
         closeIfEmpty();
@@ -194,12 +197,12 @@ public final class OriginCore {
         int i = 0;
         while (isOpen && i < count) {
             long number = numbers[slot(i)];
-            send(slot(i));
+            send(slot(i), false);
             i = lowerBound(number + 1);
         }
     }
 
-    private void send(int slot) {
+    private void send(int slot, boolean mayLinger) {
         Object payload = payloads[slot];
         long firstEpoch = firstSentEpochs[slot];
         if (firstEpoch == 0) {
@@ -210,7 +213,7 @@ public final class OriginCore {
             output.send(
                     leader,
                     new OriginMessage.Publish(
-                            channel, epoch, session, numbers[slot], numbers[head], reportedEpoch, message));
+                            channel, epoch, session, numbers[slot], numbers[head], reportedEpoch, message, mayLinger));
         } else if (payload instanceof IdRangeSet ids) {
             output.send(leader, new OriginMessage.Settle(channel, epoch, session, numbers[slot], ids));
         }

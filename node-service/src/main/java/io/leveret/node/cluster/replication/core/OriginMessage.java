@@ -39,18 +39,39 @@ public sealed interface OriginMessage {
      *
      * @param floor the channel's lowest publish number that this queue has not confirmed or nacked yet
      * @param firstEpoch the epoch of the first attempt, 0 if this is the first, or {@link #BEFORE_ALL_EPOCHS}
+     * @param mayLinger whether the leader may delay replication and fsync briefly, because more publishes will follow
      */
     record Publish(
-            ChannelKey channel, long epoch, long session, long number, long floor, long firstEpoch, Message message)
+            ChannelKey channel,
+            long epoch,
+            long session,
+            long number,
+            long floor,
+            long firstEpoch,
+            Message message,
+            boolean mayLinger)
             implements ToLeader {
         /** Value of {@code firstEpoch} for a message that was published before under another publish number. */
         static final long BEFORE_ALL_EPOCHS = -1;
+
+        /** Creates a publish that does not linger. */
+        Publish(
+                ChannelKey channel,
+                long epoch,
+                long session,
+                long number,
+                long floor,
+                long firstEpoch,
+                Message message) {
+            this(channel, epoch, session, number, floor, firstEpoch, message, false);
+        }
 
         /** Returns this publish with a persistent message, for queues that persist everything. */
         Publish asPersistent() {
             return message.isPersistent()
                     ? this
-                    : new Publish(channel, epoch, session, number, floor, firstEpoch, message.asPersistent());
+                    : new Publish(
+                            channel, epoch, session, number, floor, firstEpoch, message.asPersistent(), mayLinger);
         }
     }
 

@@ -197,8 +197,8 @@ class LeaderCoreTest {
         });
         origin.updateLeader(1, 1, 0);
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
-        origin.publish(1, message, false, 0);
-        origin.publish(2, message, true, 0);
+        origin.publish(1, message, false, false, 0);
+        origin.publish(2, message, true, false, 0);
         assertThat(it.state.queue().live().get(new MessageId(1, 1)).isRedelivered())
                 .isFalse();
         assertThat(it.state.queue().live().get(new MessageId(1, 2)).isRedelivered())

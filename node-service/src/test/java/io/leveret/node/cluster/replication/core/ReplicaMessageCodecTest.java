@@ -86,6 +86,7 @@ class ReplicaMessageCodecTest {
         for (OriginMessage each : List.of(
                 new OriginMessage.Open(channel, 4, 5),
                 new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message),
+                new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message, true),
                 new OriginMessage.Settle(channel, 4, 5, 6, IdRangeSet.range(3, 2, 9)),
                 new OriginMessage.Settle(channel, 4, 5, 6, new IdRangeSet()),
                 new OriginMessage.Close(channel, 4, 5, 7),
