@@ -22,6 +22,7 @@ import io.leveret.node.control.resource.bridge.ShovelResource;
 import io.leveret.node.control.resource.bridge.StandbyChecksResource;
 import io.leveret.node.control.resource.bridge.StandbyResource;
 import io.leveret.node.control.resource.broker.BackupResource;
+import io.leveret.node.control.resource.broker.BrowseResource;
 import io.leveret.node.control.resource.broker.ConnectionResource;
 import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.MessageResource;
@@ -110,6 +111,7 @@ public final class ControlApi {
         new MaintenanceResource(resources).addTo(routes);
         new BackupResource(resources).addTo(routes);
         new MoveResource(resources).addTo(routes);
+        new BrowseResource(resources, clock).addTo(routes);
         new TailResource(resources).addTo(routes);
         new LeaderResource(resources).addTo(routes);
         new QuorumMemberResource(resources).addTo(routes);

@@ -12,6 +12,7 @@ import io.leveret.node.bridge.shovel.StaticShovelPlanner;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.move.MessageMoveManager;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.PublishServices;
@@ -103,6 +104,7 @@ final class BrokerComponents {
     final BridgeManager bridges;
     final ReplicationLinks links;
     final ClusterPairManager pairManager;
+    final MessageMoveManager moves;
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
@@ -163,8 +165,14 @@ final class BrokerComponents {
         timeline = resources.add(newTimeline(faultHandler));
         alarms.recordTo(timeline);
         bridges = resources.add(newBridges());
+        moves = newMoves(resources);
         resources.add(links);
         resources.add(pairManager);
+    }
+
+    private MessageMoveManager newMoves(CloseStack resources) {
+        WorkerPool worker = resources.add(new WorkerPool("move-filters", 1, MessageMoveManager.MAX_RUNNING_MOVES));
+        return new MessageMoveManager(deps.config().nodeName(), deps.store(), deps.clock(), vhosts, pool, worker);
     }
 
     private SendSpool newSendSpool(CloseStack resources) throws IOException {

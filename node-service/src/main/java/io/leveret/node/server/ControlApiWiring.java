@@ -5,9 +5,12 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
-import io.leveret.node.broker.move.MessageMoveManager;
+import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LeaderReader;
+import io.leveret.node.cluster.replication.LeaderTaker;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueuePage;
@@ -77,8 +80,6 @@ final class ControlApiWiring {
                 deps.journal()::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), components.vhosts::queueDeclareCount);
         deps.store().addListener(churn);
-        MessageMoveManager moves = new MessageMoveManager(
-                config.nodeName(), deps.store(), deps.clock(), components.vhosts, components.pool);
         LocalStatistics stats = new LocalStatistics(
                 nodeInfo,
                 components.clients.connections(),
@@ -99,7 +100,7 @@ final class ControlApiWiring {
                 new AlarmThresholds(components.memoryMonitor, components.diskMonitor),
                 components.clients.connections()::closeConnection,
                 components.planner,
-                moves,
+                components.moves,
                 components.bridges,
                 components.links,
                 components.pairManager,
@@ -262,6 +263,16 @@ final class ControlApiWiring {
         @Override
         public CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor) {
             return QueuePage.read(replicas.replica(cursor.incarnation()), cursor);
+        }
+
+        @Override
+        public QueueReader reader(QueuePlacement queue) {
+            return new LeaderReader(replicas.replica(queue.incarnation()), queue.epoch());
+        }
+
+        @Override
+        public MessageTaker taker(QueuePlacement queue) {
+            return new LeaderTaker(replicas.replica(queue.incarnation()), queue.epoch());
         }
 
         @Override

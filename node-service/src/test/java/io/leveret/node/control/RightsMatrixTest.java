@@ -229,6 +229,8 @@ class RightsMatrixTest {
     static List<Row> withoutAmqp() {
         String start = "POST queues/{vhost}/{queue}/moves";
         String moves = "/queues/%2F/queue/moves";
+        String extended = "POST queues/{vhost}/{queue}/extended-moves";
+        String extendedMoves = "/queues/%2F/queue/extended-moves";
         String both = "read:queue write:amq.default";
         return List.of(
                 new Row(start, moves, "{\"action\":\"requeue\"}", both, null),
@@ -240,6 +242,9 @@ class RightsMatrixTest {
                         "{\"action\":\"dead_letter\"}",
                         "read:dead-lettering",
                         null),
+                new Row(extended, extendedMoves, "{\"action\":\"requeue\",\"dry_run\":true}", both, null),
+                new Row(extended, extendedMoves, "{\"action\":\"delete\",\"count\":1}", "read:queue", null),
+                new Row("POST queues/{vhost}/{queue}/browse", "/queues/%2F/queue/browse", "{}", "read:queue", null),
                 new Row("GET queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
                 new Row("DELETE queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
                 new Row("GET queues/{vhost}/{queue}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));

@@ -52,6 +52,27 @@ class CopiedMessagesTest extends TwoClusters {
     }
 
     @Test
+    void aPassiveQueueCanBeBrowsedButNotChanged() throws Exception {
+        Channel active = channel(first);
+        declare(active, "orders", Map.of());
+        publish(active, "orders", 0, 100);
+        follow(second, first);
+        publish(active, "orders", 100, 200);
+        caughtUp(second);
+
+        JsonNode page =
+                ok(second, "POST", "/queues/$/orders/browse", "{'count':9,'truncate':9,'filter':{'body':'199'}}");
+
+        assertThat(page.at("/messages/0/position").asInt()).isEqualTo(199);
+        String delete = "{'action':'delete','ids':[" + page.at("/messages/0/id") + "]}";
+        assertThat(ask(second, "POST", "/queues/$/orders/extended-moves", delete)
+                        .body())
+                .contains("passive");
+        promote(second);
+        assertThat(takeAll(second, "orders")).isEqualTo(numbers(0, 200));
+    }
+
+    @Test
     void aBacklogWaitsForMemory() throws Exception {
         Channel active = channel(first);
         declare(active, "backlog", Map.of());

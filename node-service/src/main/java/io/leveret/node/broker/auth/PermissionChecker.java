@@ -9,6 +9,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -222,6 +223,18 @@ public final class PermissionChecker {
     /** Checks that the user may view the queue's messages without removing them. */
     public void checkBrowseQueue(QueueName queue) {
         check(Permission.READ, queue);
+    }
+
+    /**
+     * Like {@link #checkBrowseQueue}, but also opens a delay queue to the readers of its exchange, who could receive
+     * all its messages by binding a queue.
+     */
+    public void checkBrowseMessages(QueueName queue) {
+        if (QueueKind.of(queue) == QueueKind.DELAY) {
+            checkReadExchange(DelayQueue.exchangeOf(queue));
+        } else {
+            checkBrowseQueue(queue);
+        }
     }
 
     private void refuseIfPassive(VhostName vhost) {

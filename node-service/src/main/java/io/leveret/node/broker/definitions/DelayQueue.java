@@ -35,7 +35,7 @@ public final class DelayQueue {
     }
 
     /** Returns the exchange that a delay queue belongs to, or the default exchange for any other queue name. */
-    static ExchangeName exchangeOf(QueueName queue) {
+    public static ExchangeName exchangeOf(QueueName queue) {
         String name = queue.value();
         return new ExchangeName(queue.vhost(), name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : "");
     }

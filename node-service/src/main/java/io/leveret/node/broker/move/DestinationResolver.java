@@ -58,6 +58,9 @@ final class DestinationResolver {
     }
 
     MoveRoute resolve(Message message) {
+        if (request.action().equals(MoveRequest.DELETE)) {
+            return new MoveRoute(message, List.of(), null);
+        }
         if (request.action().equals(MoveRequest.REQUEUE)) {
             DeadLetterConverter.RequeueTarget target = DeadLetterConverter.findRequeueTarget(message, source);
             return target == null

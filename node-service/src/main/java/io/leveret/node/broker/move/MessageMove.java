@@ -1,6 +1,7 @@
 package io.leveret.node.broker.move;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -8,10 +9,12 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,16 +33,17 @@ import org.slf4j.LoggerFactory;
  *  └──────────────────────────────────────────────────────────────────────────────────┘
  * </pre>
  *
- * <p>Messages that cannot be moved stay unacked until the move ends, so that they do not block later ones. A move keeps
+ * <p>Batches come from the head of the queue ({@link MoveSource}), or from a search ({@link SelectedSource}). A dry run
+ * resolves the destinations of its messages, and neither takes nor publishes them.
+ *
+ * <p>Messages from the head that cannot be moved stay unacked until the move ends, so that they do not block later ones. A move keeps
  * no durable state, so it ends with its node. A shovel would not do: it drops unroutable messages, overfills drop-head
  * queues, and triggers auto-delete. Owned by the publisher's executor.
  */
 final class MessageMove {
     private static final Logger LOG = LoggerFactory.getLogger(MessageMove.class);
     private static final String SOURCE_DELETED = "the queue was deleted with its remaining messages";
-    private static final long ALARM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final QueueHandle source;
     private final DestinationResolver resolver;
@@ -50,32 +54,41 @@ final class MessageMove {
     private final PublishPath publishPath;
     private final Supplier<@Nullable String> permissionCheck;
     private final SerialExecutor executor;
+    private final MoveRequest request;
+    private final NodeClock clock;
+    private final MoveThrottle throttle;
+    private final @Nullable SelectedSource selected;
     private MoveSource moveSource;
     private boolean isCancelled;
 
     /** {@code permissionCheck} returns the reason why the user may no longer move these messages, or null. */
     MessageMove(
-            QueueHandle source,
+            MoveSubject subject,
             DestinationResolver resolver,
             ConfirmAggregator confirms,
-            MessagePool.Share memory,
+            MoveContext context,
             MoveCounters counters,
             Supplier<@Nullable String> permissionCheck) {
-        this.source = source;
+        this.source = subject.queue();
+        this.request = counters.view().request();
         this.resolver = resolver;
-        this.sender = new MoveSender(resolver, confirms);
+        this.sender = new MoveSender(resolver, confirms, request.isDryRun());
         this.confirms = confirms;
-        this.memory = memory;
+        this.memory = context.memory();
         this.counters = counters;
         this.publishPath = resolver.publishPath();
         this.permissionCheck = permissionCheck;
-        this.executor = confirms.executor();
+        this.executor = context.executor();
+        this.clock = context.clock();
+        this.throttle = new MoveThrottle(request.isDryRun() ? null : request.rate());
+        MoveSubject.Selection selection = subject.selection();
+        this.selected = selection == null ? null : new SelectedSource(selection, source.name(), counters, context);
         this.moveSource = new MoveSource(source, executor, memory);
     }
 
     /** Starts the move. May be called from any thread. */
     void start() {
-        executor.execute(this::open);
+        executor.execute(selected == null ? this::open : this::startNextBatch);
     }
 
     /** Cancels the move. A batch in flight is completed first, so that no message is duplicated. Thread-safe. */
@@ -102,13 +115,11 @@ final class MessageMove {
 
     private void startNextBatch() {
         memory.releaseAll();
-        String alarm = publishPath.blockedReason();
-        String blocker =
-                alarm != null ? "publishers are blocked: " + alarm : moveSource.hasCapacity() ? null : NO_MEMORY;
+        String blocker = findBlocker();
         String denial = permissionCheck.get();
-        counters.updateView(MoveView.RUNNING, blocker);
-        if (counters.remaining() == 0) {
-            finish(MoveView.DONE, null);
+        counters.updateView(MoveView.RUNNING, blocker == null && selected != null ? selected.waitReason() : blocker);
+        if (counters.remaining() == 0 || (selected != null && selected.isExhausted())) {
+            finish(MoveView.DONE, counters.describeMissed());
         } else if (isCancelled) {
             finish(MoveView.CANCELLED, null);
         } else if (resolver.isDeleted(source)) {
@@ -116,30 +127,59 @@ final class MessageMove {
         } else if (denial != null) {
             finish(MoveView.FAILED, denial);
         } else if (blocker != null) {
-            executor.schedule(this::startNextBatch, ALARM_CHECK_NANOS);
+            executor.schedule(this::startNextBatch, RECHECK_NANOS);
         } else if (moveSource.isLeaderGone()) {
             moveSource = new MoveSource(source, executor, memory);
             counters.resetSkipped();
             open();
         } else {
-            whenDone(moveSource.fetchBatch(counters.remaining()), this::onBatchFetched);
+            fetchBatch();
         }
+    }
+
+    /** Returns why the move must wait, or null. An alarm does not stop deletions, which may be what ends it. */
+    private @Nullable String findBlocker() {
+        boolean publishes = !request.isDryRun() && !request.action().equals(MoveRequest.DELETE);
+        String alarm = publishes ? publishPath.blockedReason() : null;
+        if (alarm != null) {
+            return "publishers are blocked: " + alarm;
+        }
+        return selected != null || moveSource.hasCapacity() ? null : MoveContext.NO_MEMORY;
+    }
+
+    private void fetchBatch() {
+        long nowNanos = clock.nanoTime();
+        long delayNanos = throttle.delayNanos(nowNanos);
+        if (delayNanos > 0) {
+            executor.schedule(this::startNextBatch, delayNanos);
+            return;
+        }
+        int limit = (int) Math.min(counters.remaining(), throttle.maxBatchSize());
+        whenDone(selected == null ? moveSource.fetchBatch(limit) : selected.fetchBatch(limit), batch -> {
+            throttle.onBatch(batch.size(), nowNanos);
+            onBatchFetched(batch);
+        });
     }
 
     private void onBatchFetched(List<Delivery> batch) {
         if (isCancelled || moveSource.isLeaderGone()) {
             startNextBatch();
-        } else if (batch.isEmpty()) {
-            finish(MoveView.DONE, resolver.isDeleted(source) ? SOURCE_DELETED : null);
-        } else {
+        } else if (!batch.isEmpty()) {
             whenDone(sender.send(batch), this::onBatchSent);
+        } else if (selected == null) {
+            finish(MoveView.DONE, resolver.isDeleted(source) ? SOURCE_DELETED : null);
+        } else if (selected.waitReason() == null) {
+            startNextBatch();
+        } else {
+            memory.releaseAll();
+            executor.schedule(this::startNextBatch, RECHECK_NANOS);
         }
     }
 
     private void onBatchSent(List<MoveSender.SendResult> batch) {
         List<Delivery> confirmed = new ArrayList<>();
         List<String> failures = new ArrayList<>();
-        boolean hasOneDestination = view().request().destination() != null;
+        boolean hasOneDestination = request.destination() != null;
         for (MoveSender.SendResult result : batch) {
             String failure = result.route().failure();
             if (failure == null) {
@@ -148,10 +188,13 @@ final class MessageMove {
             } else if (hasOneDestination) {
                 failures.add(failure);
             } else {
-                counters.recordSkipped(failure);
+                counters.recordSkipped(failure, 1);
             }
         }
-        whenDone(confirms.settle(source, moveSource.ack(confirmed)), isCommitted -> {
+        CompletionStage<Boolean> removal = request.isDryRun()
+                ? CompletableFuture.completedFuture(true)
+                : confirms.settle(source, selected == null ? moveSource.ack(confirmed) : selected.ack(confirmed));
+        whenDone(removal, isCommitted -> {
             if (!isCommitted && !resolver.isDeleted(source)) {
                 finish(
                         MoveView.FAILED,
@@ -186,14 +229,20 @@ final class MessageMove {
     private void finish(String state, @Nullable String reason) {
         confirms.close();
         memory.close();
-        moveSource.close(() -> {
+        Runnable onClosed = () -> {
             counters.updateView(state, reason);
             LOG.info(
-                    "move {} from queue {} has ended after {} messages: {}",
+                    "{} {} from queue {} has ended after {} messages: {}",
+                    request.isDryRun() ? "dry run" : "move",
                     view().id(),
                     source.name(),
                     view().moved(),
                     reason == null ? state : reason);
-        });
+        };
+        if (selected == null) {
+            moveSource.close(onClosed);
+        } else {
+            selected.giveBack().whenCompleteAsync((ignored, error) -> onClosed.run(), executor);
+        }
     }
 }

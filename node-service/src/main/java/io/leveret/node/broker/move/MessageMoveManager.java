@@ -5,7 +5,6 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
@@ -14,6 +13,7 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * an event loop. Holds at most {@link #MAX_TRACKED_MOVES} moves, and runs at most {@link #MAX_RUNNING_MOVES}.
  */
 public final class MessageMoveManager {
-    private static final int MAX_RUNNING_MOVES = 8;
+    public static final int MAX_RUNNING_MOVES = 8;
     private static final int MAX_TRACKED_MOVES = 100;
 
     private final NodeName node;
@@ -30,10 +30,18 @@ public final class MessageMoveManager {
     private final NodeClock clock;
     private final VirtualHosts vhosts;
     private final MessagePool pool;
+    private final Executor worker;
     private final List<MessageMove> moves = new ArrayList<>();
 
+    /** @param worker applies filters; each running move has at most one task there */
     public MessageMoveManager(
-            NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts, MessagePool pool) {
+            NodeName node,
+            Definitions definitions,
+            NodeClock clock,
+            VirtualHosts vhosts,
+            MessagePool pool,
+            Executor worker) {
+        this.worker = worker;
         this.pool = pool;
         this.node = node;
         this.definitions = definitions;
@@ -50,15 +58,15 @@ public final class MessageMoveManager {
      */
     public synchronized MoveView start(
             VirtualHost vhost,
-            QueueHandle source,
+            MoveSubject subject,
             MoveRequest request,
-            long readyCount,
             SerialExecutor loop,
             Supplier<@Nullable String> permissionCheck) {
+        QueueName source = subject.queue().name();
         List<MessageMove> running =
                 moves.stream().filter(move -> !move.view().hasEnded()).toList();
-        if (running.stream().anyMatch(move -> move.hasSource(source.name()))) {
-            throw resourceLocked("messages of queue " + source.name() + " are already being moved");
+        if (running.stream().anyMatch(move -> move.hasSource(source))) {
+            throw resourceLocked("messages of queue " + source + " are already being moved");
         }
         if (running.size() == MAX_RUNNING_MOVES) {
             throw resourceLocked("node " + node + " is at its limit of " + MAX_RUNNING_MOVES + " concurrent moves");
@@ -67,12 +75,11 @@ public final class MessageMoveManager {
             moves.stream().filter(move -> move.view().hasEnded()).findFirst().ifPresent(moves::remove);
         }
         MessageMove move = new MessageMove(
-                source,
-                new DestinationResolver(vhost, source.name(), request, definitions, clock),
+                subject,
+                new DestinationResolver(vhost, source, request, definitions, clock),
                 vhosts.newPublisher(loop, false),
-                pool.share(MessagePool.Use.JOBS),
-                new MoveCounters(
-                        vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), readyCount),
+                new MoveContext(loop, worker, pool.share(MessagePool.Use.JOBS), clock),
+                new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), subject),
                 permissionCheck);
         moves.add(move);
         move.start();

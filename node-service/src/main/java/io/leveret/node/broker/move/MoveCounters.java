@@ -17,38 +17,64 @@ final class MoveCounters {
     private final String node;
     private final MoveRequest request;
     private final long startedAtMillis;
-    private final long initialReadyCount;
+    private final long initialCount;
     private final long total;
+    private final boolean isScanning;
     private final Map<String, Long> movedByQueue = new TreeMap<>();
     private final Map<String, Long> skippedByReason = new TreeMap<>();
     private long movedCount;
+    private long scannedCount;
+    private long missedCount;
     private volatile MoveView view;
 
-    MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, long initialReadyCount) {
+    MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, MoveSubject subject) {
         this.id = id;
         this.node = node;
         this.request = request;
         this.startedAtMillis = startedAtMillis;
-        this.initialReadyCount = initialReadyCount;
+        this.initialCount = subject.count();
+        this.isScanning = subject.selection() != null;
         Integer count = request.count();
-        this.total = count == null ? initialReadyCount : Math.min(count, initialReadyCount);
+        this.total = count == null || isScanning ? initialCount : Math.min(count, initialCount);
         updateView(MoveView.RUNNING, null);
     }
 
     /** Returns how many more messages may be fetched. Capped by the initial ready count, in case the queue refills. */
     long remaining() {
+        if (isScanning) {
+            Integer count = request.count();
+            return count == null ? Long.MAX_VALUE : count - movedCount;
+        }
         long skippedCount =
                 skippedByReason.values().stream().mapToLong(Long::longValue).sum();
-        return Math.min(total - movedCount, initialReadyCount - movedCount - skippedCount);
+        return Math.min(total - movedCount, initialCount - movedCount - skippedCount);
     }
 
     void recordMoved(List<QueueHandle> queues) {
         movedCount++;
-        queues.forEach(handle -> increment(movedByQueue, handle.name().value()));
+        queues.forEach(handle -> increment(movedByQueue, handle.name().value(), 1));
     }
 
-    void recordSkipped(String reason) {
-        increment(skippedByReason, reason);
+    void recordSkipped(String reason, int count) {
+        if (count > 0) {
+            increment(skippedByReason, reason, count);
+        }
+    }
+
+    void recordScanned(long count) {
+        scannedCount += count;
+    }
+
+    /** Counts selected messages that could not be taken. */
+    void recordMissed(long count) {
+        missedCount += count;
+    }
+
+    @Nullable
+    String describeMissed() {
+        return missedCount == 0
+                ? null
+                : missedCount + " of the selected messages had left the queue, or were delivered before their turn";
     }
 
     /** Resets the skipped counts. A new leader redelivers those messages, and they must not be counted twice. */
@@ -56,8 +82,8 @@ final class MoveCounters {
         skippedByReason.clear();
     }
 
-    private static void increment(Map<String, Long> counts, String key) {
-        counts.merge(counts.size() < MAX_KEYS || counts.containsKey(key) ? key : "(others)", 1L, Long::sum);
+    private static void increment(Map<String, Long> counts, String key, long count) {
+        counts.merge(counts.size() < MAX_KEYS || counts.containsKey(key) ? key : "(others)", count, Long::sum);
     }
 
     /** Publishes a snapshot of the current counts. */
@@ -72,7 +98,8 @@ final class MoveCounters {
                 total,
                 movedCount,
                 new TreeMap<>(movedByQueue),
-                new TreeMap<>(skippedByReason));
+                new TreeMap<>(skippedByReason),
+                isScanning ? Long.valueOf(scannedCount) : null);
     }
 
     MoveView view() {

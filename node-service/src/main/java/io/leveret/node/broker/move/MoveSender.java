@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 final class MoveSender {
     private final DestinationResolver resolver;
     private final ConfirmAggregator confirms;
+    private final boolean isDryRun;
 
     /** The queues that receive no more messages, each with the reason. */
     private final Map<QueueHandle, String> excludedQueues = new HashMap<>();
@@ -29,7 +30,9 @@ final class MoveSender {
     /** The current length of each of this batch's destination queues that has a length limit. */
     private final Map<QueueHandle, FillLevel> fillLevels = new HashMap<>();
 
-    MoveSender(DestinationResolver resolver, ConfirmAggregator confirms) {
+    /** A dry run publishes nothing, and assumes that no consumer makes room in a destination. */
+    MoveSender(DestinationResolver resolver, ConfirmAggregator confirms, boolean isDryRun) {
+        this.isDryRun = isDryRun;
         this.resolver = resolver;
         this.confirms = confirms;
     }
@@ -61,7 +64,9 @@ final class MoveSender {
                     .handle((current, failure) -> batch)
                     .thenComposeAsync(this::send, confirms.executor());
         }
-        fillLevels.clear();
+        if (!isDryRun) {
+            fillLevels.clear();
+        }
         return allAsList(routes.stream()
                         .flatMap(route -> route.queues().stream())
                         .distinct()
@@ -81,7 +86,9 @@ final class MoveSender {
     /** Fetches the queue's length up front, because a full queue may confirm a message and drop an older one. */
     private CompletableFuture<QueueHandle> fetchFillLevel(QueueHandle queue) {
         QueueSettings settings = resolver.settings(queue.name());
-        if (excludedQueues.containsKey(queue) || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {
+        if (excludedQueues.containsKey(queue)
+                || fillLevels.containsKey(queue)
+                || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {
             return CompletableFuture.completedFuture(queue);
         }
         return queue.statistics()
@@ -115,6 +122,9 @@ final class MoveSender {
         }
         for (QueueHandle handle : route.queues()) {
             fillLevels.computeIfPresent(handle, (key, fillLevel) -> fillLevel.plus(message));
+        }
+        if (isDryRun || route.queues().isEmpty()) {
+            return CompletableFuture.completedFuture(new SendResult(delivery, route));
         }
         CompletableFuture<List<QueueHandle>> response = new CompletableFuture<>();
         confirms.publish(

@@ -41,24 +41,38 @@ public final class DeadLetterConverter {
      * {@code x-death} names none. The headers are kept, so that consumers can count the attempts.
      */
     public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
+        Map<?, ?> death = findLastDeath(deadLetter, currentQueue);
+        if (death == null || !(death.get("queue") instanceof String queue) || queue.equals(currentQueue.value())) {
+            return null;
+        }
+        Object key = death.get("routing-keys") instanceof List<?> keys && !keys.isEmpty() ? keys.get(0) : null;
+        return new RequeueTarget(
+                queue,
+                new Message(
+                        nameOrDefault(death.get("exchange"), ""),
+                        nameOrDefault(key, queue),
+                        deadLetter.header(),
+                        deadLetter.body(),
+                        deadLetter.isPersistent()));
+    }
+
+    /**
+     * Returns the newest {@code x-death} entry of another queue, or else the newest of the current one, or else null.
+     * Its field {@code queue} is a valid name.
+     */
+    public static @Nullable Map<?, ?> findLastDeath(Message deadLetter, QueueName currentQueue) {
+        Map<?, ?> own = null;
         for (Object entry : deathEntries(deadLetter)) {
             if (entry instanceof Map<?, ?> death) {
-                String queue = nameOrDefault(death.get("queue"), currentQueue.value());
-                if (!queue.isEmpty() && !queue.equals(currentQueue.value())) {
-                    Object key =
-                            death.get("routing-keys") instanceof List<?> keys && !keys.isEmpty() ? keys.get(0) : null;
-                    return new RequeueTarget(
-                            queue,
-                            new Message(
-                                    nameOrDefault(death.get("exchange"), ""),
-                                    nameOrDefault(key, queue),
-                                    deadLetter.header(),
-                                    deadLetter.body(),
-                                    deadLetter.isPersistent()));
+                String queue = nameOrDefault(death.get("queue"), "");
+                if (queue.equals(currentQueue.value())) {
+                    own = own == null ? death : own;
+                } else if (!queue.isEmpty()) {
+                    return death;
                 }
             }
         }
-        return null;
+        return own;
     }
 
     private static List<?> deathEntries(Message deadLetter) {

@@ -19,6 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Describes how calls to one API route are audited. Parsed from {@code recorded-routes.txt}, which documents it. */
 record AuditedRoute(String topic, String verb, String kind, String name, String state) {
@@ -34,6 +36,7 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
             QueueAction.SYNC, "synchronise",
             QueueAction.CANCEL_SYNC, "cancel synchronisation of",
             MoveRequest.MOVE, "move messages from",
+            MoveRequest.DELETE, "delete messages from",
             MoveRequest.REQUEUE, "requeue dead letters of",
             MoveRequest.DEAD_LETTER, "dead-letter messages of");
 
@@ -72,6 +75,15 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
                 expand(name, request, localNode));
     }
 
+    /** Whether the request is a dry run, which changes nothing. {@code route} is this route's method and path. */
+    boolean isDryRun(String route, ControlRequest request) {
+        return kind.equals("definitions")
+                ? request.flag("dry-run")
+                : route.startsWith("POST ")
+                        && route.endsWith("moves")
+                        && bodyNode(request, "dry_run").equals(BooleanNode.TRUE);
+    }
+
     List<String> statePath(ControlRequest request) {
         return Stream.of(state.split("/"))
                 .map(segment -> expand(segment, request, ""))
@@ -89,12 +101,16 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
     }
 
     private static String bodyField(ControlRequest request, String name) {
+        return text(bodyNode(request, name));
+    }
+
+    private static JsonNode bodyNode(ControlRequest request, String name) {
         try {
             return request.body().length > MAX_BODY_BYTES
-                    ? ""
-                    : text(Json.parse(request.body()).path(name));
+                    ? MissingNode.getInstance()
+                    : Json.parse(request.body()).path(name);
         } catch (ControlApiException e) {
-            return "";
+            return MissingNode.getInstance();
         }
     }
 

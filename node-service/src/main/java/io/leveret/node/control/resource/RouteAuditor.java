@@ -51,15 +51,16 @@ public final class RouteAuditor {
             AuditedRoute route = table.get(name);
             return route == null || route.topic().isEmpty()
                     ? handler
-                    : request -> auditor.handle(route, handler, request);
+                    : request -> route.isDryRun(name, request)
+                            ? handler.handle(request)
+                            : auditor.handle(route, handler, request);
         });
     }
 
     @SuppressWarnings("IllegalCatch") // the failure is recorded and rethrown
     private HandlerResponse handle(AuditedRoute route, Routes.Handler handler, ControlRequest request) {
         ControlContext context = resources.node().context();
-        boolean isDryRun = route.kind().equals("definitions") && request.flag("dry-run");
-        if (context == null || isDryRun || via(request).equals(Author.NODE)) {
+        if (context == null || via(request).equals(Author.NODE)) {
             return handler.handle(request);
         }
         Recording recording = new Recording(route, request, context);

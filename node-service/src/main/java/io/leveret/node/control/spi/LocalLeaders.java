@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ReplicaView.SyncView;
+import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueTail;
@@ -31,6 +33,12 @@ public interface LocalLeaders {
 
     /** Reads a page of messages without consuming them. Fails unless this node is the leader in the cursor's epoch. */
     CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor);
+
+    /** Returns a reader of the queue's messages. Its calls fail unless this node is the leader in the given epoch. */
+    QueueReader reader(QueuePlacement queue);
+
+    /** Returns the means to take the queue's messages by id, under the same condition as {@link #reader}. */
+    MessageTaker taker(QueuePlacement queue);
 
     /** Appends messages from a backup to the queue. Fails unless this node is its leader in the given epoch. */
     CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page);

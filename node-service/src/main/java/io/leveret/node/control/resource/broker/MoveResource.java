@@ -6,6 +6,7 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.Values;
+import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
@@ -14,7 +15,13 @@ import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.browse.MessageIdFormat;
+import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.browse.QueueReader.Range;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.move.MessageTaker;
+import io.leveret.node.broker.move.MoveSubject;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.BrokerException;
@@ -25,6 +32,7 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
@@ -34,14 +42,20 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Routes that move, dead-letter and requeue a queue's messages: see docs/operating/messages.md. */
+/** Routes that move, dead-letter, requeue and delete a queue's messages: see docs/operating/messages.md. */
 public final class MoveResource {
     private static final String NO_OWNER = "";
     private static final String AUTHOR = "author";
-    private static final List<String> ACTIONS = List.of(MoveRequest.MOVE, MoveRequest.DEAD_LETTER, MoveRequest.REQUEUE);
+
+    /** A dry run is polled so often before the response, so that a short one needs no second request. */
+    private static final int DRY_RUN_POLLS = 100;
+
+    private static final long DRY_RUN_POLL_MILLIS = 10;
 
     private final ResourceContext resources;
 
@@ -51,6 +65,7 @@ public final class MoveResource {
 
     public void addTo(Routes routes) {
         routes.add("POST", "queues/{vhost}/{queue}/moves", this::start)
+                .add("POST", "queues/{vhost}/{queue}/extended-moves", this::start)
                 .add(
                         "GET",
                         "queues/{vhost}/{queue}/moves",
@@ -73,19 +88,23 @@ public final class MoveResource {
     private HandlerResponse start(ControlRequest request) {
         QueueName name = readableQueue(request);
         String action = request.json().path("action").asString("");
-        if (!ACTIONS.contains(action)) {
-            throw ControlApiException.badRequest(Values.invalid("action", action, "one of " + ACTIONS));
+        if (!MoveRequest.ACTIONS.contains(action)) {
+            throw ControlApiException.badRequest(Values.invalid("action", action, "one of " + MoveRequest.ACTIONS));
         }
+        MoveRequest.checkFields(Json.toMap(request.json()));
+        BrowseResource.parseFilter(request.json()); // first, because a mapping error would quote the search terms
         MoveRequest spec = request.json(MoveRequest.class);
         Login author = author(request);
         checkPermissions(resources.permissionsOf(author), name, spec);
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
-        String error = validate(spec, name, forwarder.image());
+        String error = validateSelection(spec);
+        error = error == null ? validateDestination(spec, name, forwarder.image()) : error;
         if (error != null) {
             throw ControlApiException.badRequest(error);
         }
-        String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "moves")
+        String path = PercentEncoding.path(
+                        "queues", request.pathParam("vhost"), request.pathParam("queue"), spec.controlRoute())
                 + (author == null
                         ? ""
                         : "?" + AUTHOR + "="
@@ -105,7 +124,9 @@ public final class MoveResource {
     private static void checkPermissions(PermissionChecker permissions, QueueName source, MoveRequest spec) {
         permissions.checkReadQueue(source);
         // Dead-lettering needs no write permission, because any reader can cause it by rejecting messages.
-        if (spec.destination() != null || !spec.action().equals(MoveRequest.DEAD_LETTER)) {
+        // Deleting needs none, like a purge.
+        if (spec.destination() != null
+                || !List.of(MoveRequest.DEAD_LETTER, MoveRequest.DELETE).contains(spec.action())) {
             permissions.checkPublish(new ExchangeName(source.vhost(), ""));
         }
     }
@@ -121,11 +142,29 @@ public final class MoveResource {
         }
     }
 
-    private static @Nullable String validate(MoveRequest spec, QueueName source, ClusterImage image) {
+    private static @Nullable String validateSelection(MoveRequest spec) {
         Integer count = spec.count();
-        String destination = spec.destination();
+        Integer rate = spec.rate();
+        List<String> ids = spec.ids();
+        MessageFilter filter = spec.filter();
         if (count != null && count < 1) {
             return "the count must be 1 or more. Leave it out to move all ready messages";
+        } else if (rate != null && rate < 1) {
+            return "the rate must be 1 or more messages per second. Leave it out for no limit";
+        } else if (ids != null && (ids.isEmpty() || ids.size() > MoveRequest.MAX_IDS)) {
+            return "ids must have 1 to " + MoveRequest.MAX_IDS + " elements. Use a filter for more";
+        } else if (filter != null && filter.isEmpty()) {
+            return "the filter has no condition. Leave it out to move all ready messages";
+        }
+        return spec.action().equals(MoveRequest.DELETE) && !spec.isSelective() && count == null
+                ? "delete needs ids, a filter or a count. To delete all ready messages, purge the queue"
+                : null;
+    }
+
+    private static @Nullable String validateDestination(MoveRequest spec, QueueName source, ClusterImage image) {
+        String destination = spec.destination();
+        if (spec.action().equals(MoveRequest.DELETE)) {
+            return destination == null ? null : "delete takes no destination";
         }
         if (spec.action().equals(MoveRequest.REQUEUE)) {
             return destination == null
@@ -167,15 +206,47 @@ public final class MoveResource {
                 : context.authenticator().checkerFor(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NO_OWNER));
-        long ready = Await.result(source.counts()).ready();
+        MoveSubject subject = spec.isSelective() || spec.isDryRun()
+                ? select(source, queue, spec.ids())
+                : new MoveSubject(source, Await.result(source.counts()).ready(), null);
         SerialExecutor loop = Objects.requireNonNullElse(context.replicas().eventLoop(queue), context.executor());
         try {
             MoveView move = context.moves()
-                    .start(vhost, source, spec, ready, loop, () -> accessError(permissions, queue.queue(), spec));
-            return new HandlerResponse(201, move, Map.of());
+                    .start(vhost, subject, spec, loop, () -> accessError(permissions, queue.queue(), spec));
+            return new HandlerResponse(201, spec.isDryRun() ? awaitBriefly(queue.queue(), move) : move, Map.of());
         } catch (BrokerException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Limits a move to the given ids, or to the messages that the queue has now. */
+    private MoveSubject select(QueueHandle source, QueuePlacement queue, @Nullable List<String> ids) {
+        QueueReader reader = resources.context().replicas().reader(queue);
+        MessageTaker taker = resources.context().replicas().taker(queue);
+        if (ids == null) {
+            QueueReader.Slice start = MessageScan.await(reader.list(Range.ALL, 0));
+            return new MoveSubject(
+                    source, start.total(), new MoveSubject.Selection(reader, taker, Range.ALL.after(start)));
+        }
+        MessageIdFormat format = new MessageIdFormat(queue.incarnation());
+        NavigableSet<MessageId> parsed = new TreeSet<>();
+        ids.forEach(id -> parsed.add(format.parse(String.valueOf(id))));
+        return new MoveSubject(
+                source,
+                parsed.size(),
+                new MoveSubject.Selection(reader, taker, new Range(null, 0, parsed.last(), parsed)));
+    }
+
+    private MoveView awaitBriefly(QueueName queue, MoveView started) {
+        MoveView move = started;
+        for (int poll = 0; poll < DRY_RUN_POLLS && !move.hasEnded(); poll++) {
+            Await.sleepMillis(DRY_RUN_POLL_MILLIS);
+            move = resources.context().moves().movesFrom(queue).stream()
+                    .filter(view -> view.id().equals(started.id()))
+                    .findAny()
+                    .orElse(move);
+        }
+        return move;
     }
 
     /** Lists moves of messages out of the queue, newest first. Queries all nodes, as the leader may have changed. */

@@ -8,18 +8,13 @@ import io.leveret.node.broker.queue.core.RecentMessages;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.control.http.Await;
-import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.view.JsonProperties;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
+import io.leveret.node.control.view.MessageContents;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
@@ -55,32 +50,14 @@ public final class TailResource {
             RecentMessages.Arrival arrival = entry.message();
             Message message = arrival.preview();
             if (message != null && !request.memory().tryReserve(message.memoryBytes())) {
-                throw ControlApiException.unavailable(
-                        "not enough memory for messages while other requests are in progress. Try again later");
+                throw MessageScan.outOfMemory();
             }
             views.add(new TailedMessage(
                     arrival.id().toString(),
                     entry.state().name().toLowerCase(Locale.ROOT),
                     arrival.bodyBytes(),
-                    message == null ? null : content(message, message.body().length < arrival.bodyBytes())));
+                    message == null ? null : MessageContents.of(message, arrival.bodyBytes(), Integer.MAX_VALUE)));
         }
         return HandlerResponse.ok(views);
-    }
-
-    private static TailedMessage.Content content(Message message, boolean isTruncated) {
-        byte[] body = message.body();
-        CharBuffer text = CharBuffer.allocate(body.length);
-        // A preview that is cut off in the middle of a UTF-8 sequence is still treated as text.
-        boolean isText = !StandardCharsets.UTF_8
-                .newDecoder()
-                .decode(ByteBuffer.wrap(body), text, !isTruncated)
-                .isError();
-        return new TailedMessage.Content(
-                message.exchange(),
-                message.routingKey(),
-                JsonProperties.toMap(message.header()),
-                isText ? text.flip().toString() : Base64.getEncoder().encodeToString(body),
-                isText ? "string" : "base64",
-                isTruncated);
     }
 }

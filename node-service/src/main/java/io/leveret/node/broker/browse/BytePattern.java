@@ -1,0 +1,39 @@
+package io.leveret.node.broker.browse;
+
+import java.nio.charset.StandardCharsets;
+
+/** Finds a UTF-8 string in bytes with the Knuth-Morris-Pratt algorithm, in linear time and without a copy. Immutable. */
+final class BytePattern {
+    private final byte[] pattern;
+
+    /** For each prefix of the pattern, the length of its longest proper suffix that is also a prefix. */
+    private final int[] fallback;
+
+    /** @param text must not be empty */
+    BytePattern(String text) {
+        pattern = text.getBytes(StandardCharsets.UTF_8);
+        fallback = new int[pattern.length];
+        for (int i = 1; i < pattern.length; i++) {
+            fallback[i] = advance(fallback[i - 1], pattern[i]);
+        }
+    }
+
+    boolean occursIn(byte[] bytes) {
+        int matched = 0;
+        for (byte next : bytes) {
+            matched = advance(matched, next);
+            if (matched == pattern.length) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int advance(int matched, byte next) {
+        int length = matched;
+        while (length > 0 && pattern[length] != next) {
+            length = fallback[length - 1];
+        }
+        return pattern[length] == next ? length + 1 : 0;
+    }
+}

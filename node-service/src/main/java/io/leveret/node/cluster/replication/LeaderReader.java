@@ -1,0 +1,163 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.MessageStatus;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.MessagePositions;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the local replica of a queue while it leads the given epoch. Thread-safe. */
+public final class LeaderReader implements QueueReader {
+    /** Estimated memory for a message's names and short properties, which {@link LiveMessage#bytes} omits. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final @Nullable LocalReplica replica;
+    private final long epoch;
+
+    /** @param replica null if this node has none, in which case all calls fail */
+    public LeaderReader(@Nullable LocalReplica replica, long epoch) {
+        this.replica = replica;
+        this.epoch = epoch;
+    }
+
+    @Override
+    public CompletionStage<Slice> list(Range range, int maxCount) {
+        return onExecutor(local -> CompletableFuture.completedFuture(list(local, range, maxCount)));
+    }
+
+    private Slice list(LocalReplica local, Range range, int maxCount) {
+        QueueLeader queue = requireLeadership(local).queue();
+        LiveMessages live = local.state().queue().live();
+        MessageId until = Objects.requireNonNullElseGet(range.until(), () -> newestId(live));
+        MessageId after = Objects.requireNonNullElseGet(range.after(), () -> idBefore(live, range.offset()));
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        LiveMessage next = next(live, after, range.ids());
+        while (next != null && next.id().compareTo(until) <= 0) {
+            long size = (long) next.bytes() + OVERHEAD_BYTES;
+            bytes += size;
+            if (entries.size() == Math.min(maxCount, MAX_SLICE_MESSAGES)
+                    || (bytes > MAX_SLICE_BYTES && !entries.isEmpty())) {
+                break;
+            }
+            MessageStatus status = queue.status(next.id());
+            if (status != null) {
+                // The deadline of a delayed message is its due time.
+                boolean expires =
+                        next.expiresAtMillis() != LiveMessage.NEVER && status.state() != MessageStatus.State.DELAYED;
+                Long expiry = expires ? Long.valueOf(next.expiresAtMillis()) : null;
+                entries.add(new Entry(next.id(), status, next.bodyBytes(), size, expiry));
+            }
+            next = next(live, next.id(), range.ids());
+        }
+        return new Slice(
+                entries,
+                MessagePositions.countUpTo(live, after.min(until)),
+                MessagePositions.countUpTo(live, until),
+                until,
+                next == null || next.id().compareTo(until) > 0);
+    }
+
+    private static MessageId newestId(LiveMessages live) {
+        return live.count() == 0 ? MessageId.ZERO : live.newest(1).get(0).id();
+    }
+
+    private static MessageId idBefore(LiveMessages live, long position) {
+        return position == 0
+                ? MessageId.ZERO
+                : Objects.requireNonNullElse(MessagePositions.idAt(live, position - 1), MessageId.LAST);
+    }
+
+    private static @Nullable LiveMessage next(
+            LiveMessages live, MessageId after, @Nullable NavigableSet<MessageId> ids) {
+        if (ids == null) {
+            return live.next(after);
+        }
+        for (MessageId id : ids.tailSet(after, false)) {
+            LiveMessage message = live.get(id);
+            if (message != null) {
+                return message;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public CompletionStage<Contents> read(List<Entry> entries) {
+        List<MessageId> ids = entries.stream().map(Entry::id).toList();
+        return onExecutor(local -> read(local, ids, new Contents(new HashMap<>(), new HashSet<>())));
+    }
+
+    /** Adds the messages to the result. Those that the journal moves during the read are read again. */
+    private CompletionStage<Contents> read(LocalReplica local, List<MessageId> ids, Contents result) {
+        requireLeadership(local);
+        LiveMessages live = local.state().queue().live();
+        List<LiveMessage> requested = new ArrayList<>();
+        for (MessageId id : ids) {
+            LiveMessage entry = live.get(id);
+            Message resident = entry == null ? null : entry.message();
+            if (resident != null) {
+                result.messages().put(id, resident);
+            } else if (entry != null) {
+                requested.add(entry);
+            }
+        }
+        if (requested.isEmpty()) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return local.components()
+                .readWithReservation(requested)
+                .thenComposeAsync(
+                        copies -> {
+                            copies.forEach(copy -> result.messages().put(copy.id(), copy.message()));
+                            return read(local, findMoved(requested, live, result), result);
+                        },
+                        local.executor());
+    }
+
+    /** Returns the missing messages that have a new position, and records the others as unreadable. */
+    private static List<MessageId> findMoved(List<LiveMessage> requested, LiveMessages live, Contents result) {
+        List<MessageId> moved = new ArrayList<>();
+        for (LiveMessage entry : requested) {
+            LiveMessage current = result.messages().containsKey(entry.id()) ? null : live.get(entry.id());
+            if (current != null && current.position() != entry.position()) {
+                moved.add(entry.id());
+            } else if (current != null) {
+                result.unreadable().add(entry.id());
+            }
+        }
+        return moved;
+    }
+
+    private <T> CompletionStage<T> onExecutor(Function<LocalReplica, CompletionStage<T>> task) {
+        return replica == null
+                ? CompletableFuture.failedFuture(leaderChanged())
+                : CompletableFuture.completedFuture(replica).thenComposeAsync(task, replica.executor());
+    }
+
+    private Leadership requireLeadership(LocalReplica local) {
+        Leadership leadership = local.leadership(epoch);
+        if (leadership == null) {
+            throw leaderChanged();
+        }
+        return leadership;
+    }
+
+    private static QueueUnavailableException leaderChanged() {
+        return new QueueUnavailableException("the leader of the queue has changed while it was read. Try again");
+    }
+}
