@@ -25,7 +25,7 @@ final class ReadCoalescer {
     void afterRead(int bytes) {
         if (bytes > 0 && gate.publishCount() != lastPublishCount) {
             lastPublishCount = gate.publishCount();
-            if (policy.recordRead(clock.nanoTime(), lastPublishCount, bytes)) {
+            if (policy.recordRead(clock.nanoTime(), lastPublishCount, bytes, gate.isOnlyStreaming())) {
                 gate.pause(executor.schedule(gate::endPause, ReadCoalescingPolicy.PAUSE_NANOS));
             }
         }

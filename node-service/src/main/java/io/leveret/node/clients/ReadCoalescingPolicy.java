@@ -21,7 +21,10 @@ final class ReadCoalescingPolicy {
     private static final long PERIOD_NANOS = 20 * PAUSE_NANOS;
 
     /** Minimum number of publishes per {@link #PAUSE_NANOS} for pausing between reads to be worthwhile. */
-    private static final int MIN_PUBLISHES = 3;
+    private static final int MIN_PUBLISHES = 8;
+
+    /** The minimum for a client that waits for nothing, so that a pause cannot slow it down. */
+    private static final int MIN_STREAMED_PUBLISHES = 3;
 
     /** A read of this size is already a good batch and more data may be waiting, so no pause follows it. */
     private static final int FULL_READ_BYTES = 32 << 10;
@@ -43,10 +46,12 @@ final class ReadCoalescingPolicy {
     }
 
     /** Records a socket read, given the total publishes so far. Returns whether to pause before the next read. */
-    boolean recordRead(long nowNanos, long publishes, int readBytes) {
+    boolean recordRead(long nowNanos, long publishes, int readBytes, boolean isOnlyStreaming) {
         long elapsedNanos = nowNanos - periodStart;
         if (elapsedNanos >= PERIOD_NANOS) {
-            evaluatePeriod((double) (publishes - publishesAtPeriodStart) * PAUSE_NANOS / elapsedNanos);
+            evaluatePeriod(
+                    (double) (publishes - publishesAtPeriodStart) * PAUSE_NANOS / elapsedNanos,
+                    isOnlyStreaming ? MIN_STREAMED_PUBLISHES : MIN_PUBLISHES);
             periodStart = nowNanos;
             publishesAtPeriodStart = publishes;
         }
@@ -54,12 +59,12 @@ final class ReadCoalescingPolicy {
     }
 
     /** Decides whether to pause between reads, given the recent number of publishes per {@link #PAUSE_NANOS}. */
-    private void evaluatePeriod(double rate) {
+    private void evaluatePeriod(double rate, int minRate) {
         if (!isPausing) {
             backoffPeriods = Math.max(0, backoffPeriods - 1);
-            isPausing = backoffPeriods == 0 && rate >= MIN_PUBLISHES;
+            isPausing = backoffPeriods == 0 && rate >= minRate;
             rateWithoutPauses = rate;
-        } else if (rate >= MIN_RATE_RATIO * rateWithoutPauses) {
+        } else if (rate >= MIN_RATE_RATIO * Math.max(rateWithoutPauses, minRate)) {
             nextBackoffPeriods = 0;
         } else {
             isPausing = false;

@@ -41,6 +41,8 @@ public final class ReadingGate {
     private boolean isClosing;
     private boolean isReading = true;
     private long publishCount;
+    private boolean isLingering;
+    private boolean hasDelivered;
     private @Nullable Cancellable pauseTimer;
 
     ReadingGate(Channel socket, PublishWindow window) {
@@ -70,7 +72,17 @@ public final class ReadingGate {
         }
     }
 
-    public void onPublished() {
+    public void onDelivered() {
+        hasDelivered = true;
+    }
+
+    /** Whether the client streams publishes without waiting for them, and has no acks that a pause could delay. */
+    boolean isOnlyStreaming() {
+        return isLingering && !hasDelivered;
+    }
+
+    public void onPublished(boolean mayLinger) {
+        isLingering = mayLinger;
         publishCount++;
         if (!isWindowClosed && window.isFull()) {
             isWindowClosed = true;

@@ -27,7 +27,7 @@ class DrainTimeoutTest {
     @Test
     void expiresOnlyAfterTheLastPublish() {
         for (int i = 0; i < 10; i++) {
-            reading.onPublished();
+            reading.onPublished(false);
             loop.advanceMillis(4_000);
         }
         assertThat(events).isEmpty();
@@ -51,7 +51,7 @@ class DrainTimeoutTest {
     @Test
     void aPublishThatWaitsForTheWindowKeepsAClosingConnectionUntilItIsNotified() {
         Charge charge = window.add((int) PublishWindow.MAX_BYTES);
-        reading.onPublished();
+        reading.onPublished(false);
         Runnable listener = () -> events.add("opened");
         reading.addWindowListener(listener);
         reading.onClosing();

@@ -11,12 +11,13 @@ class ReadCoalescingPolicyTest {
     private long now;
     private long publishes;
     private long pauses;
+    private boolean isOnlyStreaming;
 
     /** Runs a client for ten seconds. @param inPause what it publishes during a pause @return the number of reads */
     private int run(long perSecond, long inPause, int readBytes) {
         int reads = 0;
         for (long end = now + 10 * SECOND; now < end; reads++) {
-            boolean isPaused = coalescing.recordRead(now, publishes, readBytes);
+            boolean isPaused = coalescing.recordRead(now, publishes, readBytes, isOnlyStreaming);
             pauses += isPaused ? 1 : 0;
             now += isPaused ? ReadCoalescingPolicy.PAUSE_NANOS : SECOND / perSecond;
             publishes += isPaused ? inPause : 1;
@@ -31,8 +32,18 @@ class ReadCoalescingPolicyTest {
 
     @Test
     void aSlowPublisherNeverWaits() {
-        run(2_000, 2, 1_000);
+        run(5_000, 5, 1_000);
         assertThat(pauses).isZero();
+    }
+
+    @Test
+    void aClientThatOnlyStreamsIsReadInBatchesAtALowerRate() {
+        isOnlyStreaming = true;
+        assertThat(run(4_000, 4, 1_000)).isLessThan(12_000);
+        isOnlyStreaming = false;
+        pauses = 0;
+        run(4_000, 4, 1_000);
+        assertThat(pauses).isLessThan(50);
     }
 
     @Test

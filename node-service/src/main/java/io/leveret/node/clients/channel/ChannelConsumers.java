@@ -273,6 +273,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
 
     @Override
     public void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered) {
+        context.readingGate().onDelivered();
         long tag;
         if (session.isNoAck()) {
             tag = unacked.skipTag();

@@ -286,7 +286,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         publishPath.send(this, this, routed, false);
         confirms.onRouted(number, routed.destinationCount());
         scheduleBatchEnd();
-        context.readingGate().onPublished();
+        context.readingGate().onPublished(mayCurrentLinger);
     }
 
     @Override

@@ -108,7 +108,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
                 publish, new RoutedMessage(routed.message(), lastQueues, routed.replies()), bytes))) {
             throw tooLarge();
         }
-        context.readingGate().onPublished();
+        context.readingGate().onPublished(false);
     }
 
     @Override

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
  *   <li>since it began to stream like this, it has had more publishes in flight than it has now.
  * </ul>
  *
- * <p>If a client starts pausing once its publishes linger, it is presumably waiting for them. Lingering is then
- * suspended for a number of periods, which doubles each time. Deterministic; not thread-safe.
+ * <p>If a client starts pausing once its publishes linger, or keeps reaching the same peak in flight, it is presumably
+ * waiting for them. Lingering is then suspended for a number of periods, which doubles each time. Deterministic; not
+ * thread-safe.
  */
 final class LingerPolicy {
     static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -24,12 +25,16 @@ final class LingerPolicy {
     /** With this many publishes in flight, batches are large without lingering. */
     private static final int MAX_IN_FLIGHT = 128;
 
+    /** A client that reaches its peak more often than this in a period has a fixed window of unconfirmed publishes. */
+    private static final int MAX_PEAK_HITS = 2;
+
     private static final int MAX_BACKOFF_PERIODS = 256;
 
     private long periodStart;
     private long lastPublishNanos;
     private long pausedNanos;
     private int peakInFlight;
+    private int peakHits;
     /** A publish lingers if fewer earlier ones than this are in flight. */
     private int inFlightLimit;
 
@@ -51,21 +56,28 @@ final class LingerPolicy {
             endPeriod(2 * pausedNanos < nowNanos - periodStart);
             periodStart = nowNanos;
         }
-        peakInFlight = Math.max(peakInFlight, inFlight);
+        if (inFlight > peakInFlight) {
+            peakInFlight = inFlight;
+            peakHits = 0;
+        } else if (inFlight == peakInFlight) {
+            peakHits++;
+        }
         return inFlight < inFlightLimit;
     }
 
     private void endPeriod(boolean wasStreaming) {
+        boolean wasUnhindered = wasStreaming && peakHits <= MAX_PEAK_HITS;
         if (inFlightLimit == 0) {
             backoffPeriods = Math.max(0, backoffPeriods - 1);
-        } else if (wasStreaming) {
+        } else if (wasUnhindered) {
             nextBackoffPeriods /= 2;
         } else {
             backoffPeriods = nextBackoffPeriods;
             nextBackoffPeriods = Math.min(MAX_BACKOFF_PERIODS, 2 * nextBackoffPeriods + 2);
         }
-        inFlightLimit = wasStreaming && backoffPeriods == 0 ? Math.min(peakInFlight, MAX_IN_FLIGHT) : 0;
+        inFlightLimit = wasUnhindered && backoffPeriods == 0 ? Math.min(peakInFlight, MAX_IN_FLIGHT) : 0;
         peakInFlight = wasStreaming ? peakInFlight : 0;
+        peakHits = 0;
         pausedNanos = 0;
     }
 }

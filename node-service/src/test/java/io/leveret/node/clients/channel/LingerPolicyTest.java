@@ -3,6 +3,7 @@ package io.leveret.node.clients.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
+import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -106,6 +107,21 @@ class LingerPolicyTest {
     void aClientThatWaitsAfterBatchesOfAnySizeLosesLittleTime() {
         publishAndWait(() -> 1 + random.nextInt(20));
         assertThat(delayedFsyncs * LINGER).isLessThan(DURATION / 50);
+    }
+
+    /** Each publish goes to another queue, so the one that fills the window does not flush the others. */
+    @Test
+    void aClientWithAFixedWindowOverManyQueuesKeepsItsRate() {
+        int window = 10;
+        PriorityQueue<Long> confirmTimes = new PriorityQueue<>();
+        for (; now < DURATION; publishes++) {
+            boolean mayLinger = policy.recordPublish(now, confirmTimes.size());
+            confirmTimes.add(now + MILLI + (mayLinger ? LINGER : 0));
+            if (confirmTimes.size() == window) {
+                now = confirmTimes.remove();
+            }
+        }
+        assertThat((long) publishes).isGreaterThan(window * DURATION / MILLI * 98 / 100);
     }
 
     @Test
