@@ -136,6 +136,16 @@ groups:
             "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
             restore_set_aside, or delete them with discard_set_aside: see docs/operating/recovery.md.
 
+      - alert: LeveretQueuesPaused
+        expr: sum by (namespace, job) (leveret_queue_paused) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} queues of {{ $labels.job }} are paused, and their consumers get nothing"
+          description: >-
+            "leveretctl list_queues name state" names them, and the timeline shows who paused them. Run
+            "leveretctl resume_queue" before they fill the disk.
+
       - alert: LeveretReplicationLinkDown
         expr: leveret_standby_link_down == 1
         for: 2m

@@ -58,6 +58,17 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="LeveretMessagesSetAside",instance="a"}', value: 1}
+  - name: a long pause alerts, even across a failover, and a short one does not
+    interval: 1m
+    input_series:
+      - {series: 'leveret_queue_paused{job="long",instance="a"}', values: 1x30 0x39}
+      - {series: 'leveret_queue_paused{job="long",instance="b"}', values: 0x30 1x39}
+      - {series: 'leveret_queue_paused{job="short",instance="c"}', values: 0x40 1x29}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="LeveretQueuesPaused",job="long"}', value: 1}
   - name: a link that stays down or blocked alerts, and one that reconnects does not
     interval: 1m
     input_series:

@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.MoveRequest;
+import io.leveret.model.control.PauseRequest;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
@@ -33,6 +34,24 @@ final class QueueMutations {
     static Mutation purge(String vhost, String name) {
         return Mutation.action(
                 "purge", subject(vhost, name), "DELETE", path(vhost, name).plus("contents"), null);
+    }
+
+    static Mutation pause(String vhost, String name, PauseRequest request) {
+        return Mutation.action(
+                "pause deliveries of",
+                subject(vhost, name),
+                "PUT",
+                path(vhost, name).plus("pause"),
+                request);
+    }
+
+    static Mutation resume(String vhost, String name) {
+        return Mutation.action(
+                "resume deliveries of",
+                subject(vhost, name),
+                "PUT",
+                path(vhost, name).plus("resume"),
+                null);
     }
 
     /** Publishes through the default exchange, which routes by the queue's name. */

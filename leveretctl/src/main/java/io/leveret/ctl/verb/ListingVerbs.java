@@ -30,6 +30,7 @@ public final class ListingVerbs {
             "consumer_capacity",
             "consumer_utilisation",
             "consumers",
+            "delayed_retry",
             "disk_reads",
             "disk_writes",
             "durable",
@@ -37,6 +38,7 @@ public final class ListingVerbs {
             "exclusive_consumer_pid",
             "exclusive_consumer_tag",
             "head_message_timestamp",
+            "last_delayed_at",
             "leader",
             "members",
             "memory",
@@ -47,6 +49,7 @@ public final class ListingVerbs {
             "message_bytes_unacknowledged",
             "messages",
             "messages_dead_lettering",
+            "messages_delayed",
             "messages_persistent",
             "messages_ram",
             "messages_ready",
@@ -55,8 +58,11 @@ public final class ListingVerbs {
             "messages_unacknowledged_ram",
             "mirror_pids",
             "name",
+            "next_delayed_at",
+            "oldest_message_age_seconds",
             "online",
             "owner_pid",
+            "paused_until",
             "pid",
             "policy",
             "single_active_consumer_tag",
@@ -236,7 +242,7 @@ public final class ListingVerbs {
     }
 
     private static boolean isStatsColumn(String column) {
-        return column.startsWith("message") || column.startsWith("consumer") || column.equals("memory");
+        return column.matches("(message|consumer|oldest_message).*|memory|.*_delayed_at");
     }
 
     /** Returns whether a running queue has no statistics, because its leader did not respond within a few seconds. */
@@ -271,6 +277,7 @@ public final class ListingVerbs {
                         : ValueFormatter.toNode("");
             case "policy", "operator_policy" -> queue.path(column);
             case "disk_reads", "disk_writes" -> ValueFormatter.toNode(0);
+            case "paused_until" -> queue.path("pause").path("until");
             case "fault" -> ValueFormatter.toNode(replicaProblems(queue));
             case "state" ->
                 ValueFormatter.toNode(

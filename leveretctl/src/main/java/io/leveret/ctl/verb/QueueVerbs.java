@@ -80,11 +80,11 @@ final class QueueVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static String path(Invocation call, String... segments) {
+    static String path(Invocation call, String... segments) {
         return PercentEncoding.path("queues", call.vhost(), call.arg(0)) + PercentEncoding.path(segments);
     }
 
-    private static String describeQueue(Invocation call, String preposition) {
+    static String describeQueue(Invocation call, String preposition) {
         return "queue '" + call.arg(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
     }
 

@@ -31,6 +31,7 @@ public final class Verbs {
                     MoveVerbs.all(),
                     NodeVerbs.all(),
                     ParameterVerbs.all(),
+                    PauseVerbs.all(),
                     PermissionVerbs.all(),
                     PluginVerbs.all(),
                     PolicySearchVerbs.all(),

@@ -29,6 +29,7 @@ import io.leveret.node.control.resource.broker.MessageResource;
 import io.leveret.node.control.resource.broker.MoveResource;
 import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.resource.broker.ParameterResource;
+import io.leveret.node.control.resource.broker.PauseResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.QueueListResource;
 import io.leveret.node.control.resource.broker.QueueResource;
@@ -104,6 +105,7 @@ public final class ControlApi {
         new ServiceHealthResource(resources).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);
+        new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new TopologyResource(resources).addTo(routes);

@@ -2,6 +2,7 @@ package io.leveret.node.crosscluster;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -169,7 +170,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     /**
-     * Returns the definitions to add locally. Omits federation names, deletion protection and external users' stored
+     * Returns the definitions to add locally. Omits federation names, deletion protection, pauses, retry policies and external users' stored
      * permissions until their feature flags are enabled, because older nodes cannot read them.
      */
     private List<DefinitionChange> additions(Set<UserName> users) {
@@ -177,6 +178,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
         if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
             additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
+        }
+        if (!flags.isEnabled(Feature.QUEUE_PAUSE)) {
+            additions.removeIf(DefinitionChange.PauseQueue.class::isInstance);
+        }
+        if (!flags.isEnabled(Feature.DELAYED_RETRY)) {
+            additions.removeIf(DefinitionFollower::isRetryPolicy);
         }
         VhostSettings active = desired.image().vhostSettings(local.name());
         VhostSettings compatible = active.withFederationName(
@@ -188,6 +195,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
             additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatible));
         }
         return additions;
+    }
+
+    private static boolean isRetryPolicy(DefinitionChange change) {
+        return (change instanceof DefinitionChange.PutPolicy put && DelayedRetry.needsFeatureFlag(put.policy()))
+                || (change instanceof DefinitionChange.PutOperatorPolicy operatorPut
+                        && DelayedRetry.needsFeatureFlag(operatorPut.policy()));
     }
 
     @Override

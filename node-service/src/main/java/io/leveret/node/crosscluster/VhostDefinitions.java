@@ -21,6 +21,7 @@ import io.leveret.node.broker.definitions.DefinitionChange.DeletePermission;
 import io.leveret.node.broker.definitions.DefinitionChange.DeletePolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteTopicPermission;
+import io.leveret.node.broker.definitions.DefinitionChange.PauseQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutOperatorPolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
@@ -29,6 +30,7 @@ import io.leveret.node.broker.definitions.DefinitionChange.PutPolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.PutTopicPermission;
 import io.leveret.node.broker.definitions.DefinitionChange.PutUser;
 import io.leveret.node.broker.definitions.DefinitionChange.PutVhost;
+import io.leveret.node.broker.definitions.DefinitionChange.ResumeQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.SetUserLimit;
 import io.leveret.node.broker.definitions.DefinitionChange.SetVhostSettings;
 import io.leveret.node.broker.definitions.DefinitionChange.Unbind;
@@ -62,6 +64,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
      */
     private static final String GRANT_WRAPPER = "with-grant";
 
+    /** Name of a dummy global parameter that wraps the pause of a queue, which release 1.1.0 cannot decode. */
+    private static final String PAUSE_WRAPPER = "with-pause";
+
     /** The changes that create and remove one definition. {@code remove} is null if it can only be replaced. */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
@@ -75,11 +80,11 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         image.users().keySet().forEach(user -> changes.addAll(userChanges(user, DefinitionsImage.EMPTY)));
         for (Entry entry : entries(user -> true)) {
             PutParameter compatible = withoutGrant(entry.put);
-            changes.add(compatible == null ? entry.put : compatible);
             if (compatible != null) {
-                String encoded =
-                        Base64.getEncoder().encodeToString(encode(entry.put).array());
-                changes.add(new PutGlobalParameter(GRANT_WRAPPER, encoded));
+                changes.add(compatible);
+                changes.add(wrap(GRANT_WRAPPER, entry.put));
+            } else {
+                changes.add(entry.put instanceof PauseQueue ? wrap(PAUSE_WRAPPER, entry.put) : entry.put);
             }
         }
         RecordWriter out = new RecordWriter();
@@ -87,8 +92,14 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return DefinitionsSnapshot.of(out.toByteArray());
     }
 
+    private static DefinitionChange wrap(String name, DefinitionChange change) {
+        return new PutGlobalParameter(
+                name, Base64.getEncoder().encodeToString(encode(change).array()));
+    }
+
     private static DefinitionChange unwrap(DefinitionChange change) {
-        return change instanceof PutGlobalParameter global && global.name().equals(GRANT_WRAPPER)
+        return change instanceof PutGlobalParameter global
+                        && (global.name().equals(GRANT_WRAPPER) || global.name().equals(PAUSE_WRAPPER))
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
     }
@@ -226,6 +237,11 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         image.allQueues(vhost).values().stream()
                 .filter(queue -> queues.contains(queue.name().value()))
                 .forEach(queue -> entries.add(new Entry(new DeclareQueue(queue, null), new DeleteQueue(queue.name()))));
+        image.pauses().forEach((queue, pause) -> {
+            if (queue.vhost().equals(vhost) && queues.contains(queue.value())) {
+                entries.add(new Entry(new PauseQueue(queue, pause), new ResumeQueue(queue, null)));
+            }
+        });
         Collection<ExchangeDefinition> exchanges = image.exchanges(vhost).values();
         exchanges.forEach(exchange ->
                 entries.add(new Entry(new DeclareExchange(exchange), new DeleteExchange(exchange.name(), false))));

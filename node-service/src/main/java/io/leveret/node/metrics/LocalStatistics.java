@@ -108,6 +108,11 @@ public final class LocalStatistics {
 
     /** The fraction of recent samples, from 0 to 1, in which no message in the queue was waiting for a consumer. */
     public double consumerCapacity(QueueName name, QueueStatistics queue) {
-        return new QueueReports(rates).consumerCapacity(QueueReports.metricId(name), queue);
+        return new QueueReports(rates, clock).consumerCapacity(QueueReports.metricId(name), queue);
+    }
+
+    /** Returns the wall-clock time, against which ages are measured. */
+    public long currentTimeMillis() {
+        return clock.currentTimeMillis();
     }
 }

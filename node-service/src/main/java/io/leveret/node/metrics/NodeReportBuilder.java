@@ -54,7 +54,7 @@ final class NodeReportBuilder {
         this.isPaused = isPaused;
         this.rates = rates;
         this.queueChurn = queueChurn;
-        this.queueReports = new QueueReports(rates);
+        this.queueReports = new QueueReports(rates, clock);
         this.channelReports = new ChannelReports(nodeInfo.node(), rates);
         this.exchangeReports = new ExchangeReports(connections, rates);
         this.process = new ProcessStatistics(nodeInfo, clock, rates);

@@ -8,6 +8,7 @@ import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.Window;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
+import io.leveret.node.runtime.NodeClock;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,11 @@ import java.util.stream.Collectors;
 /** Converts queue statistics to API views. Thread-safe. */
 final class QueueReports {
     private final Rates rates;
+    private final NodeClock clock;
 
-    QueueReports(Rates rates) {
+    QueueReports(Rates rates, NodeClock clock) {
         this.rates = rates;
+        this.clock = clock;
     }
 
     QueueReport report(QueueName name, QueueStatistics queue) {
@@ -55,8 +58,9 @@ final class QueueReports {
     }
 
     private QueueFigures queueMetrics(String id, QueueStatistics queue) {
-        long messages = queue.ready() + queue.unacked();
-        long bytes = queue.readyBytes() + queue.unackedBytes();
+        long messages = queue.messages();
+        long bytes = queue.readyBytes() + queue.unackedBytes() + queue.retries().bytes();
+        Long oldestMillis = queue.oldestMessageMillis();
         // In-memory bodies are not tracked by message state, so attribute them to ready messages first.
         long readyInMemory = Math.min(queue.ready(), queue.messagesInMemory());
         double capacity = consumerCapacity(id, queue);
@@ -71,7 +75,7 @@ final class QueueReports {
                 queue.pendingDeadLetters() == 0 ? null : queue.pendingDeadLetters(),
                 queue.messagesInMemory(),
                 readyInMemory,
-                queue.messagesInMemory() - readyInMemory,
+                Math.min(queue.unacked(), queue.messagesInMemory() - readyInMemory),
                 messages - queue.messagesInMemory(),
                 bytes,
                 queue.readyBytes(),
@@ -82,7 +86,11 @@ final class QueueReports {
                 queue.consumers().size(),
                 capacity,
                 capacity,
-                queue.bytesInMemory());
+                queue.bytesInMemory(),
+                queue.retries().count(),
+                queue.retries().nextDueMillis(),
+                queue.retries().lastDueMillis(),
+                oldestMillis == null ? null : Math.max(0, clock.currentTimeMillis() - oldestMillis) / 1_000);
     }
 
     private MessageStats messageStats(String id, QueueStatistics queue) {

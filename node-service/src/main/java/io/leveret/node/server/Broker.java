@@ -38,6 +38,7 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.coordination.EarlyFailoverMonitor;
 import io.leveret.node.server.coordination.FailureDetector;
+import io.leveret.node.server.coordination.PauseExpiryMonitor;
 import io.leveret.node.server.lifecycle.ClusterConnector;
 import io.leveret.node.server.lifecycle.ClusterLeave;
 import io.leveret.node.server.lifecycle.ClusterRestartDetector;
@@ -304,17 +305,7 @@ final class Broker implements MemberCommands.OpenBroker {
         restorer.start();
         store.addMajorityListener(new PauseController());
         await(features.whenAnnounced(), "the cluster to record this node's feature flags");
-        config.limits().applyTo(components.memoryMonitor, components.diskMonitor);
-        if (!config.isWitness()) {
-            // A witness raises no alarms, because blocking the publishers on all nodes would not help it.
-            components.diskMonitor.addListener(components.alarms::setDiskAlarm);
-            components.memoryMonitor.addListener(components.alarms::setMemoryAlarm);
-        }
-        components.diskMonitor.start(faultHandler);
-        components.memoryMonitor.start(faultHandler);
-        stallDetector.addListener(stallHandler);
-        stallDetector.start(faultHandler);
-        register(dataDir.startProbe(stallDetector, faultHandler));
+        startMonitors();
         Maintenance maintenance = new Maintenance(store, components.clients, components.planner, loops.next());
         await(maintenance.start(), "the maintenance state");
         if (config.isWitness()) {
@@ -335,6 +326,22 @@ final class Broker implements MemberCommands.OpenBroker {
         components.startReplication();
         UnsupportedPatternCheck.findWarnings(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
+    }
+
+    private void startMonitors() throws IOException {
+        config.limits().applyTo(components.memoryMonitor, components.diskMonitor);
+        if (!config.isWitness()) {
+            // A witness raises no alarms, because blocking the publishers on all nodes would not help it.
+            components.diskMonitor.addListener(components.alarms::setDiskAlarm);
+            components.memoryMonitor.addListener(components.alarms::setMemoryAlarm);
+        }
+        components.diskMonitor.start(faultHandler);
+        components.memoryMonitor.start(faultHandler);
+        stallDetector.addListener(stallHandler);
+        stallDetector.start(faultHandler);
+        register(dataDir.startProbe(stallDetector, faultHandler));
+        register(new PauseExpiryMonitor(store, controlContext.timeline(), loops.next(), clock))
+                .start();
     }
 
     /**

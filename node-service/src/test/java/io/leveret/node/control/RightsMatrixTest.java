@@ -9,6 +9,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.ControlFixture.Reply;
 import java.io.IOException;
@@ -133,6 +135,8 @@ class RightsMatrixTest {
                         "",
                         "read:queue",
                         new AMQP.Queue.Purge.Builder().queue("queue").build()),
+                new Row("PUT queues/{vhost}/{queue}/pause", "/queues/%2F/queue/pause", "", "configure:queue", null),
+                new Row("PUT queues/{vhost}/{queue}/resume", "/queues/%2F/queue/resume", "", "configure:queue", null),
                 new Row(
                         "POST queues/{vhost}/{queue}/get",
                         "/queues/%2F/queue/get",
@@ -266,6 +270,7 @@ class RightsMatrixTest {
     static void start() throws Exception {
         external = new ExternalUsers();
         node = new ControlFixture(directory, external.settings());
+        node.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
         expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));
         grant(Set.of());
         connection = connect("pw");

@@ -81,6 +81,44 @@ class CopiedDefinitionsTest extends TwoClusters {
     }
 
     @Test
+    void aPauseFollowsOnceAllPassiveNodesSupportItAndOutlastsAPromotion() throws Exception {
+        first.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
+        Channel active = channel(first);
+        for (String queue : List.of("held", "resumed")) {
+            declare(active, queue, Map.of());
+            publish(active, queue, 0, 2);
+            ok(first, "PUT", "/queues/$/" + queue + "/pause", "");
+        }
+        follow(second, first);
+        assertThat(get(second, "/queues/$/held").has("pause")).isFalse();
+
+        second.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
+        await().atMost(SOON).until(() -> get(second, "/queues/$/resumed").has("pause"));
+        ControlFixture.expect(400, "is passive", ask(second, "PUT", "/queues/$/resumed/resume", ""));
+        ok(first, "PUT", "/queues/$/resumed/resume", "");
+        caughtUp(second);
+        promote(second);
+
+        assertThat(takeAll(second, "held")).isEmpty();
+        assertThat(takeAll(second, "resumed")).containsExactly(0, 1);
+    }
+
+    @Test
+    void aRetryPolicyFollowsOnceAllPassiveNodesSupportIt() {
+        first.define(FeatureFlags.changeToEnable(Feature.DELAYED_RETRY.flag()));
+        ok(
+                first,
+                "PUT",
+                "/policies/$/p",
+                "{'pattern':'q','definition':{'delayed-retry-type':'all','delayed-retry-min':9}}");
+        follow(second, first);
+        assertThat(get(second, "/policies/$")).isEmpty();
+
+        second.define(FeatureFlags.changeToEnable(Feature.DELAYED_RETRY.flag()));
+        await().atMost(SOON).until(() -> get(second, "/policies/$").size() == 1);
+    }
+
+    @Test
     void aQueueLimitDoesNotStopTheReplacementOfAQueue() throws Exception {
         ok(first, "PUT", "/vhost-limits/$/max-queues", "{'value':1}");
         Channel active = channel(first);

@@ -2,15 +2,19 @@ package io.leveret.node.crosscluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.ChangeCodec;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutVhost;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.QueuePause;
 import io.leveret.node.broker.message.RecordReader;
 import java.util.List;
 import java.util.Map;
@@ -34,5 +38,24 @@ class VhostDefinitionsTest {
                 .filteredOn(PutParameter.class::isInstance)
                 .extracting(each -> ((PutParameter) each).parameter().creator())
                 .containsExactly(new Creator(new UserName("(an external user)")));
+    }
+
+    @Test
+    void aPauseReachesAFollowerInAFormThatTheLastReleaseIgnores() throws LinkException {
+        QueueName queue = QueueName.of("v", "q");
+        DefinitionsImage image = DefinitionsImage.EMPTY;
+        for (DefinitionChange change : List.of(
+                new PutVhost(new VhostDefinition(queue.vhost(), "", List.of())),
+                new DefinitionChange.DeclareQueue(new QueueDefinition(queue, true, false, false, Map.of()), null),
+                new DefinitionChange.PauseQueue(queue, new QueuePause(1, 2)))) {
+            image = change.applyTo(image).image();
+        }
+
+        DefinitionsSnapshot snapshot = new VhostDefinitions(image, queue.vhost()).snapshot();
+
+        assertThat(VhostDefinitions.of(snapshot, queue.vhost()).image().pause(queue))
+                .isEqualTo(new QueuePause(1, 2));
+        assertThat(new RecordReader(snapshot.bytes()).getList(ChangeCodec::read))
+                .noneMatch(DefinitionChange.PauseQueue.class::isInstance);
     }
 }

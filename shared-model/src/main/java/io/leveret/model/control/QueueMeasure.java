@@ -16,7 +16,9 @@ public enum QueueMeasure {
     CONSUMERS,
     PUBLISH_RATE,
     DELIVER_RATE,
-    ACK_RATE;
+    ACK_RATE,
+    RETRYING,
+    AGE;
 
     /** Returns the name used in URL paths. */
     public String word() {
@@ -32,6 +34,8 @@ public enum QueueMeasure {
             case BYTES -> count(queue, QueueFigures::bytes);
             case MEMORY -> count(queue, QueueFigures::memory);
             case CONSUMERS -> count(queue, QueueFigures::consumers);
+            case RETRYING -> count(queue, QueueFigures::retrying);
+            case AGE -> count(queue, QueueFigures::oldestAgeSeconds);
             case PUBLISH_RATE -> rate(stats, MessageStats.Counter.PUBLISH);
             case DELIVER_RATE -> rate(stats, MessageStats.Counter.DELIVER_GET);
             case ACK_RATE -> rate(stats, MessageStats.Counter.ACK);

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * disables statistics.
  *
  * @param deadLettering unacknowledged messages that are being dead-lettered at least once; absent when there are none
+ * @param retrying messages that wait for a delayed retry; they count in {@code messages}, but are not ready or unacked
+ * @param oldestAgeSeconds the time since the queue accepted its oldest message; absent if it is empty or that is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueFigures(
@@ -42,7 +44,65 @@ public record QueueFigures(
         @Nullable Integer consumers,
         @JsonProperty("consumer_utilisation") @Nullable Double consumerUtilisation,
         @JsonProperty("consumer_capacity") @Nullable Double consumerCapacity,
-        @Nullable Long memory) {
+        @Nullable Long memory,
+        @JsonProperty("messages_delayed") @Nullable Long retrying,
+        @JsonProperty("next_delayed_at") @Nullable Long nextRetryAtMillis,
+        @JsonProperty("last_delayed_at") @Nullable Long lastRetryAtMillis,
+
+        @JsonProperty("oldest_message_age_seconds") @Nullable
+        Long oldestAgeSeconds) {
+    /** Creates a view without the fields that release 1.1.0 lacks. */
+    public QueueFigures(
+            @Nullable Long messages,
+            @Nullable Rate messagesRate,
+            @Nullable Long ready,
+            @Nullable Rate readyRate,
+            @Nullable Long unacked,
+            @Nullable Rate unackedRate,
+            @Nullable Long persistent,
+            @Nullable Long deadLettering,
+            @Nullable Long inMemory,
+            @Nullable Long readyInMemory,
+            @Nullable Long unackedInMemory,
+            @Nullable Long pagedOut,
+            @Nullable Long bytes,
+            @Nullable Long bytesReady,
+            @Nullable Long bytesUnacked,
+            @Nullable Long bytesPersistent,
+            @Nullable Long bytesInMemory,
+            @Nullable Long bytesPagedOut,
+            @Nullable Integer consumers,
+            @Nullable Double consumerUtilisation,
+            @Nullable Double consumerCapacity,
+            @Nullable Long memory) {
+        this(
+                messages,
+                messagesRate,
+                ready,
+                readyRate,
+                unacked,
+                unackedRate,
+                persistent,
+                deadLettering,
+                inMemory,
+                readyInMemory,
+                unackedInMemory,
+                pagedOut,
+                bytes,
+                bytesReady,
+                bytesUnacked,
+                bytesPersistent,
+                bytesInMemory,
+                bytesPagedOut,
+                consumers,
+                consumerUtilisation,
+                consumerCapacity,
+                memory,
+                null,
+                null,
+                null,
+                null);
+    }
 
     /** Creates statistics that contain only the message counts. */
     public static QueueFigures of(OverviewView.QueueTotals totals) {

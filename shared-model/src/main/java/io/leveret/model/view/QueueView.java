@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type {@code classic} or {@code quorum}
  * @param leader the node of the leader, or of the last leader when there is none
- * @param state "running", "idle", "flow", "syncing", "down" (no leader that can serve it) or "stopped"
+ * @param state "running", "idle", "flow", "syncing", "paused", "down" (no leader that can serve it) or "stopped"
  * @param mirrors running mirrors, the oldest first; absent when no policy mirrors the queue
  * @param syncedMirrors the mirrors in the in-sync set; absent whenever {@code mirrors} is absent
  * @param recoverableMirrors mirrors that could become the leader, running or not; null when the queue is not mirrored
@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param storage {@code mode} (default or lazy), {@code len} (ready messages) and the average message rates
  * @param consumerDetails only in the response for a single queue
  * @param replication Leveret extension
+ * @param pause absent unless the deliveries are paused
+ * @param delayedRetry "disabled", or the settings, such as "all (min: 1000ms, max: 30000ms)"
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueView(
@@ -66,8 +68,68 @@ public record QueueView(
         @JsonUnwrapped @Nullable QueueFigures figures,
         @JsonProperty("message_stats") @Nullable MessageStats messageStats,
         @JsonProperty("consumer_details") @Nullable List<ConsumerView> consumerDetails,
-        @Nullable ReplicationView replication)
+        @Nullable ReplicationView replication,
+        @Nullable PauseView pause,
+        @JsonProperty("delayed_retry") @Nullable String delayedRetry)
         implements Named {
+    /** Creates a view without the fields that release 1.1.0 lacks. */
+    public QueueView(
+            String name,
+            String vhost,
+            String type,
+            boolean isDurable,
+            boolean isExclusive,
+            boolean isAutoDelete,
+            Map<String, Object> arguments,
+            @Nullable String leader,
+            @Nullable String state,
+            @Nullable List<String> mirrors,
+            @Nullable List<String> syncedMirrors,
+            @Nullable List<String> recoverableMirrors,
+            @Nullable String policy,
+            @Nullable String operatorPolicy,
+            @Nullable Map<String, Object> effectivePolicy,
+            @Nullable String exclusiveConsumerTag,
+            @Nullable String singleActiveConsumerTag,
+            @Nullable Long headMessageTimestamp,
+            @Nullable String idleSince,
+            @Nullable ConnectionReference exclusiveOwner,
+            @Nullable Long syncMessages,
+            @Nullable Map<String, Object> storage,
+            @JsonUnwrapped @Nullable QueueFigures figures,
+            @Nullable MessageStats messageStats,
+            @Nullable List<ConsumerView> consumerDetails,
+            @Nullable ReplicationView replication) {
+        this(
+                name,
+                vhost,
+                type,
+                isDurable,
+                isExclusive,
+                isAutoDelete,
+                arguments,
+                leader,
+                state,
+                mirrors,
+                syncedMirrors,
+                recoverableMirrors,
+                policy,
+                operatorPolicy,
+                effectivePolicy,
+                exclusiveConsumerTag,
+                singleActiveConsumerTag,
+                headMessageTimestamp,
+                idleSince,
+                exclusiveOwner,
+                syncMessages,
+                storage,
+                figures,
+                messageStats,
+                consumerDetails,
+                replication,
+                null,
+                null);
+    }
 
     /** Returns RabbitMQ's quorum queue fields. They are derived from the replicas, so they work for older nodes too. */
     @JsonAnyGetter

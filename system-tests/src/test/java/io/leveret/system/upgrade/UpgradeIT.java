@@ -242,6 +242,7 @@ class UpgradeIT {
         }
         assertThat(cluster.ctl(1, "enable_vhost_deletion_protection", "/").err())
                 .contains("vhost_protection is disabled");
+        assertThat(cluster.ctl(1, "pause_queue", QUORUM).err()).contains("queue_pause is disabled");
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);

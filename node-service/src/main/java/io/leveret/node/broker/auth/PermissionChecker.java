@@ -210,6 +210,11 @@ public final class PermissionChecker {
         check(Permission.CONFIGURE, queue);
     }
 
+    /** Checks that the user may pause and resume the queue's deliveries. */
+    public void checkPauseQueue(QueueName queue) {
+        check(Permission.CONFIGURE, queue);
+    }
+
     public void checkDeleteExchange(ExchangeName exchange) {
         check(Permission.CONFIGURE, exchange);
     }

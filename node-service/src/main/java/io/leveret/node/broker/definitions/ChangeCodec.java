@@ -18,6 +18,7 @@ import io.leveret.node.broker.definitions.DefinitionChange.DeleteQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteTopicPermission;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteUser;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteVhost;
+import io.leveret.node.broker.definitions.DefinitionChange.PauseQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutOperatorPolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
@@ -26,6 +27,7 @@ import io.leveret.node.broker.definitions.DefinitionChange.PutPolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.PutTopicPermission;
 import io.leveret.node.broker.definitions.DefinitionChange.PutUser;
 import io.leveret.node.broker.definitions.DefinitionChange.PutVhost;
+import io.leveret.node.broker.definitions.DefinitionChange.ResumeQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.SetUserLimit;
 import io.leveret.node.broker.definitions.DefinitionChange.Unbind;
 import io.leveret.node.broker.message.CodecException;
@@ -55,6 +57,7 @@ public final class ChangeCodec {
         registerAccessChanges();
         registerSettingChanges();
         registerTopologyChanges();
+        registerPauseChanges();
     }
 
     private ChangeCodec() {}
@@ -306,6 +309,30 @@ public final class ChangeCodec {
                 in -> new DeleteLost(
                         in.getList(item -> new QueueName(readVhostName(item), item.getText())),
                         in.getList(item -> new ExchangeName(readVhostName(item), item.getText()))));
+    }
+
+    private static void registerPauseChanges() {
+        register(
+                48,
+                PauseQueue.class,
+                (out, change) -> {
+                    writeName(out, change.queue().vhost(), change.queue().value());
+                    change.pause().write(out);
+                },
+                in -> new PauseQueue(new QueueName(readVhostName(in), in.getText()), QueuePause.read(in)));
+        register(
+                49,
+                ResumeQueue.class,
+                (out, change) -> {
+                    writeName(out, change.queue().vhost(), change.queue().value());
+                    QueuePause expected = change.expected();
+                    out.putFlag(expected != null);
+                    if (expected != null) {
+                        expected.write(out);
+                    }
+                },
+                in -> new ResumeQueue(
+                        new QueueName(readVhostName(in), in.getText()), in.getFlag() ? QueuePause.read(in) : null));
     }
 
     private static DefinitionChange readReplicated(RecordReader in) {

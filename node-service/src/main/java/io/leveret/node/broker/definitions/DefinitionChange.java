@@ -313,6 +313,24 @@ public sealed interface DefinitionChange {
         }
     }
 
+    /** Pauses the deliveries of a queue, or replaces its pause. */
+    record PauseQueue(QueueName queue, QueuePause pause) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return TopologyRules.setPause(edit, queue, pause);
+        }
+    }
+
+    /** Resumes the deliveries of a queue. Changes nothing if {@code expected} is set and the pause differs from it. */
+    record ResumeQueue(QueueName queue, @Nullable QueuePause expected) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return expected == null || expected.equals(edit.pause(queue))
+                    ? TopologyRules.setPause(edit, queue, null)
+                    : Outcome.UNCHANGED;
+        }
+    }
+
     /** Deletes the queues and exchanges that were lost with their nodes. Only used within other metadata commands. */
     record DeleteLost(List<QueueName> queues, List<ExchangeName> exchanges) implements DefinitionChange {
         @Override

@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param isReload true if a snapshot was installed, in which case the lists are empty and anything may differ
  * @param policies the vhosts whose policies or operator policies changed
  * @param access the users that changed, or whose permissions or topic permissions changed
- * @param hasParameters whether vhost or global parameters, limits, or the internal state changed
+ * @param hasParameters whether vhost or global parameters, limits, pauses or the internal state changed
  */
 public record DefinitionsDelta(
         boolean isReload,

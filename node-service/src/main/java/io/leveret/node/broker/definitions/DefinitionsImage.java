@@ -19,10 +19,13 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -54,6 +57,7 @@ public final class DefinitionsImage {
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues;
     final TreePMap<QueueName, QueueOwner> owners;
     final TreePMap<QueueName, QuorumGroup> quorumGroups;
+    final TreePMap<VhostName, TreePMap<String, QueuePause>> pauses;
     final TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource;
     final TreePMap<Target, TreePSet<BindingDefinition>> byDestination;
 
@@ -73,6 +77,7 @@ public final class DefinitionsImage {
         this.internalQueues = edit.internalQueues;
         this.owners = edit.owners;
         this.quorumGroups = edit.quorumGroups;
+        this.pauses = edit.pauses;
         this.bySource = edit.bySource;
         this.byDestination = edit.byDestination;
     }
@@ -244,6 +249,28 @@ public final class DefinitionsImage {
         edit.quorumGroups = quorumGroups.plus(name, group);
         edit.policiesChanged.add(name.vhost());
         return new DefinitionChange.AppliedChange(edit.image(), Outcome.UPDATED, edit.delta());
+    }
+
+    /** Returns the pause of a queue's deliveries, or null if it is not paused. */
+    public @Nullable QueuePause pause(QueueName name) {
+        return inVhost(pauses, name.vhost()).get(name.value());
+    }
+
+    /** Returns the pauses of all paused queues. */
+    public SortedMap<QueueName, QueuePause> pauses() {
+        SortedMap<QueueName, QueuePause> all = new TreeMap<>();
+        pauses.forEach((vhost, byName) -> byName.forEach((name, pause) -> all.put(new QueueName(vhost, name), pause)));
+        return all;
+    }
+
+    /** Returns the queues that are paused in exactly one of this image and the other. */
+    public List<QueueName> queuesPausedDifferently(DefinitionsImage other) {
+        if (pauses.equals(other.pauses)) {
+            return List.of();
+        }
+        return Stream.concat(pauses().keySet().stream(), other.pauses().keySet().stream())
+                .filter(name -> (pause(name) == null) != (other.pause(name) == null))
+                .toList();
     }
 
     /** Returns the bindings whose source is this exchange, excluding the implicit ones of the default exchange. */

@@ -23,11 +23,14 @@ public final class ImageCodec {
 
     /** Version 1 followed by the quorum groups. Written only if there are any, so that older releases can read it. */
     private static final int VERSION_WITH_GROUPS = 2;
+    /** Version 2 followed by the pauses of queues. Written only if there are any. */
+    private static final int VERSION_WITH_PAUSES = 3;
 
     private ImageCodec() {}
 
     public static void write(RecordWriter out, DefinitionsImage image) {
-        out.putByte(image.quorumGroups.isEmpty() ? VERSION : VERSION_WITH_GROUPS);
+        int version = lowestVersionFor(image);
+        out.putByte(version);
         out.putList(image.vhosts.values(), DefinitionCodec::write);
         out.putList(image.users.values(), DefinitionCodec::write);
         out.putList(image.userLimits.entrySet(), (writer, entry) -> {
@@ -52,7 +55,7 @@ public final class ImageCodec {
             DefinitionCodec.write(writer, image.owners.get(queue.name()));
         });
         out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
-        if (!image.quorumGroups.isEmpty()) {
+        if (version >= VERSION_WITH_GROUPS) {
             out.putList(image.quorumGroups.entrySet(), (writer, entry) -> {
                 writer.putText(entry.getKey().vhost().value());
                 writer.putText(entry.getKey().value());
@@ -60,6 +63,20 @@ public final class ImageCodec {
                 writer.putVarint(entry.getValue().minInSync());
             });
         }
+        if (version >= VERSION_WITH_PAUSES) {
+            out.putList(image.pauses().entrySet(), (writer, entry) -> {
+                writer.putText(entry.getKey().vhost().value());
+                writer.putText(entry.getKey().value());
+                entry.getValue().write(writer);
+            });
+        }
+    }
+
+    private static int lowestVersionFor(DefinitionsImage image) {
+        if (!image.pauses.isEmpty()) {
+            return VERSION_WITH_PAUSES;
+        }
+        return image.quorumGroups.isEmpty() ? VERSION : VERSION_WITH_GROUPS;
     }
 
     /** Reads all definitions, or throws {@link CodecException} if the bytes are invalid. */
@@ -74,7 +91,7 @@ public final class ImageCodec {
 
     private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
         int version = in.getByte();
-        if (version != VERSION && version != VERSION_WITH_GROUPS) {
+        if (version < VERSION || version > VERSION_WITH_PAUSES) {
             throw CodecException.unknown("definitions of version", version);
         }
         try {
@@ -82,6 +99,9 @@ public final class ImageCodec {
             for (int remaining = version == VERSION ? 0 : in.getCount(); remaining > 0; remaining--) {
                 edit.quorumGroups = edit.quorumGroups.plus(
                         QueueName.of(in.getText(), in.getText()), new QuorumGroup(in.getInt(), in.getInt()));
+            }
+            for (int remaining = version < VERSION_WITH_PAUSES ? 0 : in.getCount(); remaining > 0; remaining--) {
+                edit.setPause(QueueName.of(in.getText(), in.getText()), QueuePause.read(in));
             }
             return edit.image();
         } catch (IllegalArgumentException e) {

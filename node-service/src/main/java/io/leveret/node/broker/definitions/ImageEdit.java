@@ -49,6 +49,7 @@ final class ImageEdit {
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues = TreePMap.empty();
     TreePMap<QueueName, QueueOwner> owners = TreePMap.empty();
     TreePMap<QueueName, QuorumGroup> quorumGroups = TreePMap.empty();
+    TreePMap<VhostName, TreePMap<String, QueuePause>> pauses = TreePMap.empty();
     TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource = TreePMap.empty();
     TreePMap<Target, TreePSet<BindingDefinition>> byDestination = TreePMap.empty();
 
@@ -86,6 +87,7 @@ final class ImageEdit {
         internalQueues = base.internalQueues;
         owners = base.owners;
         quorumGroups = base.quorumGroups;
+        pauses = base.pauses;
         bySource = base.bySource;
         byDestination = base.byDestination;
     }
@@ -246,9 +248,24 @@ final class ImageEdit {
         internalQueues = minus(internalQueues, name.vhost(), name.value());
         owners = owners.minus(name);
         quorumGroups = quorumGroups.minus(name);
+        if (pause(name) != null) {
+            setPause(name, null);
+        }
         queuesDeleted.add(queue);
         bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);
         return true;
+    }
+
+    @Nullable
+    QueuePause pause(QueueName name) {
+        return inVhost(pauses, name.vhost()).get(name.value());
+    }
+
+    void setPause(QueueName name, @Nullable QueuePause pause) {
+        pauses = pause == null
+                ? minus(pauses, name.vhost(), name.value())
+                : plus(pauses, name.vhost(), name.value(), pause);
+        parametersChanged = true;
     }
 
     TreePSet<BindingDefinition> bindingsFrom(ExchangeName source) {

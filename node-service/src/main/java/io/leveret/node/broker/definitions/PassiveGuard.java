@@ -47,6 +47,7 @@ public final class PassiveGuard {
                 image -> image.exchanges,
                 image -> image.queues,
                 image -> image.internalQueues,
+                image -> image.pauses,
                 image -> image.internal.vhostSettings());
         // Compare by identity, since unchanged maps are shared between versions of the definitions.
         return getters.stream()

@@ -129,6 +129,18 @@ final class TopologyRules {
         return edit.deleteQueue(name) ? Outcome.DELETED : queueNotFound(name);
     }
 
+    /** Pauses a queue, or resumes it if {@code pause} is null. */
+    static Outcome setPause(ImageEdit edit, QueueName name, @Nullable QueuePause pause) {
+        if (edit.queue(name) == null) {
+            return queueNotFound(name);
+        }
+        if (Objects.equals(edit.pause(name), pause)) {
+            return Outcome.UNCHANGED;
+        }
+        edit.setPause(name, pause);
+        return Outcome.UPDATED;
+    }
+
     private static @Nullable Outcome validateEndpoints(ImageEdit edit, BindingDefinition binding) {
         Target target = Target.of(binding);
         boolean targetsDefaultExchange =

@@ -70,9 +70,10 @@ final class AssignedReplicas {
     }
 
     void apply(ClusterDelta delta, ClusterImage image) {
-        // Apply active/passive roles first, so that a new leader never serves clients in a passive vhost.
+        // Apply roles and pauses first, so that a new leader never delivers from a passive vhost or a paused queue.
         if (delta.isReload() || delta.definitions().hasParameters()) {
             configureRoles(image);
+            image.definitions().queuesPausedDifferently(configured).forEach(queue -> configure(queue, image));
         }
         if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodeCount)) {
             reload(image);
@@ -192,6 +193,12 @@ final class AssignedReplicas {
         return QueuePolicy.of(
                         definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
                 .limitedTo(new FeatureFlags(image))
+                .withPausedUntil(pauseEnd(definition, image))
                 .withRole(image.definitions().role(definition.name().vhost()));
+    }
+
+    /** The leader never sees an end time: a pause ends in the metadata, so that all nodes agree on the state. */
+    private static long pauseEnd(QueueDefinition definition, ClusterImage image) {
+        return image.definitions().pause(definition.name()) == null ? 0 : Long.MAX_VALUE;
     }
 }

@@ -126,6 +126,21 @@ public final class Timeline implements AutoCloseable {
                 List.of()));
     }
 
+    /** Records an operation that this node performed automatically. Never blocks. */
+    public void recordOperation(Action action, String reason) {
+        long time = deps.clock().currentTimeMillis();
+        Result result = new Result(Result.DONE, reason, null, null);
+        enqueue(() -> addAndPush(List.of(new TimelineEntry(
+                newId(),
+                log.nextOrder(time),
+                time,
+                TimelineEntry.OPERATIONS,
+                localAuthor(),
+                action,
+                result,
+                List.of()))));
+    }
+
     /** Records a planned stop of this node. Blocks like {@link #record}. */
     public void recordStopping() {
         record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), List.of()));

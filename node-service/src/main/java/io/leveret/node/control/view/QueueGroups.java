@@ -35,6 +35,7 @@ public final class QueueGroups {
             @Nullable String policy,
             @Nullable String operatorPolicy,
             @Nullable QuorumGroup quorumGroup,
+            boolean isPaused,
             @Nullable Shape placementShape,
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
@@ -86,6 +87,7 @@ public final class QueueGroups {
                         policy.policy(),
                         policy.operatorPolicy(),
                         image.definitions().quorumGroup(queue.name()),
+                        image.definitions().pause(queue.name()) != null,
                         placement == null ? null : Shape.of(placement),
                         progress.getOrDefault(queue.name(), Map.of()),
                         views.faults(queue.name()));

@@ -2,17 +2,20 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ConnectionReference;
 import io.leveret.model.view.ConsumerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.model.view.PauseView;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.QueueOwner;
+import io.leveret.node.broker.definitions.QueuePause;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -105,6 +108,7 @@ public final class QueueViews {
                 ? placement
                 : null;
         String state = state(placement, progress);
+        QueuePause pause = image.definitions().pause(queue.name());
         return new QueueView(
                 queue.name().value(),
                 queue.name().vhost().value(),
@@ -114,7 +118,7 @@ public final class QueueViews {
                 queue.isAutoDelete(),
                 queue.arguments(),
                 currentOrLastLeader(placement),
-                state,
+                pause != null && (state.equals("running") || state.equals("syncing")) ? "paused" : state,
                 mirrored == null ? null : names(mirrored.mirrors(), true),
                 mirrored == null ? null : names(mirrorsInSync(mirrored), true),
                 mirrored == null ? null : names(mirrored.mirrors(), false),
@@ -133,7 +137,9 @@ public final class QueueViews {
                 consumers,
                 placement == null
                         ? null
-                        : replication(new QueueCondition(safety.loads(), queue, policy, placement), state, progress));
+                        : replication(new QueueCondition(safety.loads(), queue, policy, placement), state, progress),
+                pause == null ? null : new PauseView(pause.sinceMillis(), pause.hasEnd() ? pause.untilMillis() : null),
+                DelayedRetry.describe(queue.arguments(), policy.definition()));
     }
 
     private static List<NodeName> mirrorsInSync(QueuePlacement placement) {

@@ -96,7 +96,8 @@ public final class BrokerMetrics {
                         .filter(stats -> selection.hasVhost(stats.vhost()))
                         .toList(),
                 queues,
-                abandoned);
+                abandoned,
+                localStats.currentTimeMillis());
     }
 
     void write(Scrape scrape, MetricSelection selection, MetricsWriter out) {

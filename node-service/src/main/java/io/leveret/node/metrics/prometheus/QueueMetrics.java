@@ -26,7 +26,10 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         "rabbitmq_queue_messages_unacked",
                         "Unacked messages",
                         queue -> queue.stats().unacked())
-                .gauge("rabbitmq_queue_messages", "Ready and unacked messages", QueueMetricsSnapshot::messages);
+                .gauge(
+                        "rabbitmq_queue_messages",
+                        "Ready, unacked and retrying messages",
+                        QueueMetricsSnapshot::messages);
         out.family(MetricFamily.QUEUE_CONSUMER_COUNT, MetricFamily.QUEUE_METRICS)
                 .perObject(queues, QueueMetricsSnapshot::labels)
                 .gauge(
@@ -41,6 +44,26 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         queue -> queue.stats().published(),
                         totals.get(Total.ROUTED));
         writeDetails(out.family(MetricFamily.QUEUE_METRICS).perObject(queues, QueueMetricsSnapshot::labels));
+        out.family(MetricFamily.QUEUE_METRICS)
+                .perObject(queues, QueueMetricsSnapshot::labels)
+                .gauge(
+                        "leveret_queue_paused",
+                        "1 if the deliveries of the queue are paused",
+                        queue -> scrape.image()
+                                                .definitions()
+                                                .pause(queue.placement().queue())
+                                        == null
+                                ? 0
+                                : 1)
+                .gauge(
+                        "leveret_queue_messages_delayed",
+                        "Messages that wait for a delayed retry",
+                        queue -> queue.stats().retries().count())
+                .gauge(
+                        "leveret_queue_oldest_message_age_seconds",
+                        "Time since the queue accepted its oldest message",
+                        queue -> queue.oldestAgeSeconds(scrape.timeMillis()),
+                        Math::max);
         writeDeadLetters(out.general());
     }
 
@@ -72,7 +95,7 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                 .gauge(
                         "rabbitmq_queue_messages_unacked_ram",
                         "Unacked messages in memory",
-                        queue -> queue.stats().messagesInMemory() - queue.readyInMemory())
+                        QueueMetricsSnapshot::unackedInMemory)
                 .gauge(
                         "rabbitmq_queue_messages_persistent",
                         "Persistent messages",

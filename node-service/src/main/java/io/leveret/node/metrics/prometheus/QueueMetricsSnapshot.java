@@ -24,16 +24,29 @@ record QueueMetricsSnapshot(
     }
 
     long messages() {
-        return stats.ready() + stats.unacked();
+        return stats.messages();
     }
 
     long bytes() {
-        return stats.readyBytes() + stats.unackedBytes();
+        return stats.readyBytes() + stats.unackedBytes() + stats.retries().bytes();
     }
 
     /** As in the HTTP API, in-memory bodies are attributed to ready messages first. */
     long readyInMemory() {
         return Math.min(stats.ready(), stats.messagesInMemory());
+    }
+
+    long unackedInMemory() {
+        return Math.min(stats.unacked(), stats.messagesInMemory() - readyInMemory());
+    }
+
+    /** Returns 0 if the queue is empty, and NaN if the age is unknown. */
+    double oldestAgeSeconds(long nowMillis) {
+        Long oldestMillis = stats.oldestMessageMillis();
+        if (oldestMillis == null) {
+            return messages() == 0 ? 0 : Double.NaN;
+        }
+        return Math.max(0, nowMillis - oldestMillis) / 1e3;
     }
 
     double headTimestamp() {

@@ -16,4 +16,5 @@ record Scrape(
         List<ConnectionStatistics> connections,
         List<ChannelStatistics> channels,
         List<QueueMetricsSnapshot> queues,
-        Map<QueueName, Long> abandoned) {}
+        Map<QueueName, Long> abandoned,
+        long timeMillis) {}

@@ -35,6 +35,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CodecTest {
@@ -57,7 +58,12 @@ class CodecTest {
             Map.entry("list", Arrays.asList("a", null, List.of(1L))),
             Map.entry("table", Map.of("inner", Map.of("x", 1))));
 
-    /** One change of each kind. Each can be applied after the earlier ones. */
+    private static final List<DefinitionChange> PAUSES = List.of(
+            new DefinitionChange.PauseQueue(Q, new QueuePause(1, 2)),
+            new DefinitionChange.ResumeQueue(Q, new QueuePause(1, 3)),
+            new DefinitionChange.ResumeQueue(Q, null));
+
+    /** One change of each other kind. Each can be applied after the earlier ones. */
     private static List<DefinitionChange> changes() {
         BindingDefinition binding = new BindingDefinition(X, new Destination(Kind.QUEUE, "q"), "key", TABLE);
         PolicyDefinition policy = new PolicyDefinition(
@@ -103,7 +109,8 @@ class CodecTest {
     @Test
     void everyKindOfChangeIsDecodedAsItWasEncoded() {
         List<Class<?>> kinds = new ArrayList<>();
-        for (DefinitionChange change : changes()) {
+        for (DefinitionChange change :
+                Stream.concat(changes().stream(), PAUSES.stream()).toList()) {
             byte[] bytes = encoded(change);
             RecordReader in = new RecordReader(bytes);
             DefinitionChange back = ChangeCodec.read(in);
@@ -117,6 +124,30 @@ class CodecTest {
         kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
         kinds.add(DefinitionChange.Replicated.class); // see EpochRangesTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void onlyAnImageWithAPauseHasTheNewVersion() {
+        assertThat(PAUSES)
+                .extracting(change -> HexFormat.of().formatHex(encoded(change)))
+                .containsExactly(
+                        "300176017100000000000000010000000000000002",
+                        "31017601710100000000000000010000000000000003",
+                        "310176017100");
+        DefinitionsImage running = DefinitionsImage.EMPTY;
+        for (DefinitionChange change : changes().subList(0, 13)) {
+            running = change.applyTo(running).image();
+        }
+        DefinitionsImage paused = PAUSES.get(0).applyTo(running).image();
+
+        assertThat(HexFormat.of().formatHex(encoded(paused)))
+                .isEqualTo("03" + HexFormat.of().formatHex(encoded(running)).substring(2) + "00"
+                        + "010176017100000000000000010000000000000002");
+        assertThat(ImageCodec.read(new RecordReader(encoded(paused))).pause(Q)).isEqualTo(new QueuePause(1, 2));
+        assertThat(PAUSES.get(1).applyTo(paused).outcome())
+                .as("the end of a pause that has been replaced")
+                .isEqualTo(Outcome.UNCHANGED);
+        assertThat(encoded(PAUSES.get(2).applyTo(paused).image())).isEqualTo(encoded(running));
     }
 
     @Test
