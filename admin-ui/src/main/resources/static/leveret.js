@@ -1,6 +1,6 @@
 // Pages work without this script. It refreshes elements with data-refresh (seconds), updates the preview of the policy form
 // while the user types, submits a choice at once, follows links of RabbitMQ's UI, focuses the form that a link leads to,
-// shows the type of a known argument, and focuses the filter on "/".
+// shows the type of a known argument, continues a search for messages, and focuses the filter on "/".
 // A refresh never moves the focus, closes a fold or changes a form.
 "use strict";
 (() => {
@@ -120,7 +120,7 @@
       let next = wait;
       if (!document.hidden) {
         try {
-          const headers = parts.length === 1 ? { "Leveret-Fragment": parts[0].id } : {};
+          const headers = { "Leveret-Fragment": parts.length === 1 ? parts[0].id : "*" };
           const answer = await fetch(location.href, { headers, redirect: "manual", signal: AbortSignal.timeout(PATIENCE * 1000) });
           if (answer.type === "opaqueredirect" || answer.status === 401) {
             tell(false);
@@ -168,6 +168,49 @@
           // The user can still press the button "Preview".
         }
       }, 400);
+    });
+  }
+
+  // Appends messages to the list. Groups that it already has are added up.
+  const appendRows = (list, rows) => {
+    for (const row of rows) {
+      const same = row.dataset.key && [...list.children].find((other) => other.dataset.key === row.dataset.key);
+      if (same) {
+        same.dataset.count = Number(same.dataset.count) + Number(row.dataset.count);
+        same.querySelector(".num").textContent = Number(same.dataset.count).toLocaleString("en-US");
+      } else list.append(row);
+    }
+    if (list.querySelector("[data-key]")) list.append(...[...list.children].sort((a, b) => b.dataset.count - a.dataset.count));
+  };
+
+  // A node searches for about a second per request, and keeps no state. Cancelling therefore only stops the requests.
+  const continueSearch = async () => {
+    const [list, status, cancel, links] = ["rows", "scan-status", "scan-cancel", "scan-links"].map((id) => document.getElementById(id));
+    const search = new AbortController();
+    cancel.onclick = () => search.abort();
+    [cancel.hidden, links.hidden] = [false, true];
+    try {
+      for (let more; (more = links.querySelector("#scan-more")); ) {
+        const response = await fetch(more.href, { headers: { "Leveret-Fragment": "results" }, redirect: "manual", signal: search.signal });
+        const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
+        if (!fresh.getElementById("rows")) throw new Error(fresh.querySelector("[role=alert]")?.textContent ?? "");
+        appendRows(list, [...fresh.getElementById("rows").children]);
+        status.replaceChildren(...fresh.getElementById(status.id).childNodes);
+        links.querySelector("#scan-more").parentElement.replaceWith(...fresh.querySelectorAll("#scan-links li:has([rel=next])"));
+      }
+    } catch (error) {
+      status.append(search.signal.aborted ? " The search is cancelled." : ` The search has failed. ${error.message}`);
+    }
+    const hadFocus = document.activeElement === cancel;
+    [cancel.hidden, links.hidden] = [true, false];
+    if (hadFocus) links.querySelector("a")?.focus();
+  };
+  if (document.getElementById("scan-more")) {
+    continueSearch();
+    document.getElementById("scan-links").addEventListener("click", (click) => {
+      if (click.target.id !== "scan-more") return;
+      click.preventDefault();
+      continueSearch();
     });
   }
 

@@ -63,7 +63,7 @@ class Charts {
                         instants,
                         List.of(
                                 series("Ready", samples, Sample::ready, ""),
-                                series("Total", samples, sample -> sample.ready() + sample.unacked(), ""),
+                                series("Ready and unacked", samples, sample -> sample.ready() + sample.unacked(), ""),
                                 series("Unacked", samples, Sample::unacked, ""))),
                 Chart.of(
                         "message-rates",

@@ -53,6 +53,20 @@ final class PolicyHints {
                             new Hint("Keep unacked in a failover", PolicyKeys.HA_KEEP_UNACKED + "=true"),
                             key("Leader locator", PolicyKeys.QUEUE_MASTER_LOCATOR))),
             QUEUES,
+            new Group(
+                    "Retries",
+                    List.of(
+                            new Hint(
+                                    "Retry 5 times with backoff",
+                                    PolicyKeys.DELAYED_RETRY_TYPE + "=all; " + PolicyKeys.DELAYED_RETRY_MIN + "=1000; "
+                                            + PolicyKeys.DELAYED_RETRY_MAX + "=60000; "
+                                            + PolicyKeys.DELAYED_RETRY_MULTIPLIER + "=2; "
+                                            + PolicyKeys.DELIVERY_LIMIT + "=5"),
+                            key("Retry type", PolicyKeys.DELAYED_RETRY_TYPE),
+                            key("Retry min delay", PolicyKeys.DELAYED_RETRY_MIN),
+                            key("Retry max delay", PolicyKeys.DELAYED_RETRY_MAX),
+                            key("Retry multiplier", PolicyKeys.DELAYED_RETRY_MULTIPLIER),
+                            key("Delivery limit", PolicyKeys.DELIVERY_LIMIT))),
             new Group("Exchanges", List.of(key("Alternate exchange", PolicyKeys.ALTERNATE_EXCHANGE))));
 
     private static final List<Group> OPERATOR_GROUPS = List.of(new Group(

@@ -8,7 +8,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** A fetched message, formatted for display. */
-public record FetchedRow(String head, String properties, String payload) implements Serializable {
+public record FetchedRow(String head, MessageContent content) implements Serializable {
     /** Longer payloads are truncated, because fetched messages stay in the HTTP session until they are displayed. */
     static final int MAX_PAYLOAD_BYTES = 50_000;
 
@@ -31,10 +31,12 @@ public record FetchedRow(String head, String properties, String payload) impleme
                 + Formats.bytes(bytes)
                 + (bytes > MAX_PAYLOAD_BYTES ? ", cut after the first " + Formats.bytes(MAX_PAYLOAD_BYTES) : "")
                 + (encoding.equals("base64") ? ", shown as base64" : "");
-        JsonNode properties = message.path("properties");
         return new FetchedRow(
                 head,
-                properties.isObject() && !properties.isEmpty() ? properties.toString() : "",
-                message.path("payload").asString(""));
+                MessageContent.of(
+                        message.path("properties"),
+                        message.path("payload").asString(""),
+                        encoding,
+                        bytes > MAX_PAYLOAD_BYTES));
     }
 }

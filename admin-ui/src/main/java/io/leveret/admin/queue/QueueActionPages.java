@@ -7,14 +7,15 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
+import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.MoveRequest;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MoveView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
@@ -22,6 +23,7 @@ import io.leveret.model.view.TailedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -34,8 +36,10 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class QueueActionPages {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final MessageBrowser browser;
 
-    QueueActionPages(BrokerQueries queries, BrokerCommands commands) {
+    QueueActionPages(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser) {
+        this.browser = browser;
         this.queries = queries;
         this.commands = commands;
     }
@@ -53,7 +57,11 @@ class QueueActionPages {
         List<MoveView> moves = queries.list(path.plus("moves"), MoveView.class);
         model.addAttribute("ready", Formats.number(stats == null ? null : stats.ready()));
         model.addAttribute(
-                "moves", moves.stream().map(move -> new MoveRow(in, move)).toList());
+                "moves",
+                moves.stream()
+                        .filter(move -> !(move.request().isDryRun() && move.hasEnded()))
+                        .map(move -> new MoveRow(in, move))
+                        .toList());
         model.addAttribute(
                 "vanished",
                 !started.isEmpty() && moves.stream().noneMatch(move -> move.id().equals(started)));
@@ -72,28 +80,51 @@ class QueueActionPages {
         String action = fields.getOrDefault("do", "");
         String destination = fields.getOrDefault("destination", "");
         String count = fields.getOrDefault("count", "").strip();
-        String error = "“Max messages” must be a whole number below a billion. Leave it empty for all ready messages.";
-        if (count.matches("[0-9]{0,9}")) {
+        String rate = fields.getOrDefault("rate", "");
+        String error;
+        try {
             MoveRequest request = new MoveRequest(
                     action,
                     destination.isEmpty() ? null : destination,
-                    count.isEmpty() ? null : Integer.valueOf(count));
-            try {
-                String json =
-                        commands.apply(QueueMutations.move(in, name, request)).body();
-                return redirect + "&started="
-                        + PercentEncoding.encode(Json.parse(json).path("id").asString(""));
-            } catch (BrokerRefusedException e) {
-                error = e.status() == 401
-                        ? "This requires read permission on the queue and write permission on amq.default."
-                        : FormAction.toSentence(e.error().reason());
-            }
+                    parseLimit(count, "Max messages", "all ready messages"),
+                    null,
+                    null,
+                    parseRate(rate),
+                    false);
+            return redirect + "&started="
+                    + PercentEncoding.encode(
+                            browser.startMove(in, name, request).id());
+        } catch (InvalidFormFieldException e) {
+            error = e.getMessage();
+        } catch (BrokerRefusedException e) {
+            error = describeMoveRefusal(e);
         }
         flash.addFlashAttribute("refused", error)
                 .addFlashAttribute("tried", action)
                 .addFlashAttribute("destination", destination)
-                .addFlashAttribute("count", count);
+                .addFlashAttribute("count", count)
+                .addFlashAttribute("rate", rate);
         return redirect;
+    }
+
+    static @Nullable Integer parseRate(String text) {
+        return parseLimit(text.strip(), "Messages per second", "no limit");
+    }
+
+    private static @Nullable Integer parseLimit(String text, String label, String meaningIfEmpty) {
+        if (!text.matches("[0-9]{0,9}")) {
+            throw new InvalidFormFieldException(
+                    label,
+                    "“" + label + "” must be a whole number below a billion. Leave it empty for " + meaningIfEmpty
+                            + ".");
+        }
+        return text.isEmpty() ? null : Integer.valueOf(text);
+    }
+
+    static String describeMoveRefusal(BrokerRefusedException refusal) {
+        return refusal.status() == 401
+                ? "This requires read permission on the queue and, to move messages, write permission on amq.default."
+                : FormAction.toSentence(refusal.error().reason());
     }
 
     @PostMapping("/queue/moves/cancel")
@@ -105,7 +136,7 @@ class QueueActionPages {
         NoAccessException.requireVhostAccess(frame.user(), in);
         FormAction.run(flash, () -> {
             commands.apply(QueueMutations.cancelMove(in, name));
-            return "The move is cancelled. Messages that have moved do not come back.";
+            return "The move is cancelled. Messages that have left the queue do not come back.";
         });
         return "redirect:" + Paths.moves(in, name);
     }
@@ -131,11 +162,12 @@ class QueueActionPages {
         return "redirect:" + Paths.queue(in, name);
     }
 
-    private static ControlPath preparePage(String vhost, String name, PageFrame frame, Model model) {
+    static ControlPath preparePage(String vhost, String name, PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
         model.addAttribute("vhost", vhost)
                 .addAttribute("name", name)
-                .addAttribute("queueLink", Paths.queue(vhost, name));
+                .addAttribute("queueLink", Paths.queue(vhost, name))
+                .addAttribute("isInternal", QueueKind.of(name).isInternal());
         return QueueMutations.path(vhost, name);
     }
 }

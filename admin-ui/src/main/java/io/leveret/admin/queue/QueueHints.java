@@ -53,6 +53,21 @@ final class QueueHints {
                             "x-consumer-timeout",
                             "Milliseconds in which a consumer must ack a message.")),
             new Group(
+                    "Retries",
+                    Hint.of(
+                            "Retry type",
+                            "x-delayed-retry-type",
+                            "all",
+                            "Which requeued messages wait: all, failed or returned."),
+                    Hint.number("Retry min delay", "x-delayed-retry-min", "Milliseconds before the first retry."),
+                    Hint.number("Retry max delay", "x-delayed-retry-max", "The longest delay in milliseconds."),
+                    Hint.number(
+                            "Retry multiplier", "x-delayed-retry-multiplier", "The factor by which each delay grows."),
+                    Hint.number(
+                            "Delivery limit",
+                            "x-delivery-limit",
+                            "How often a message may be requeued. A classic queue also needs a retry type.")),
+            new Group(
                     "Storage",
                     Hint.of("Lazy", "x-queue-mode", "lazy", "lazy keeps the bodies on disk."),
                     Hint.of(

@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
@@ -14,6 +15,7 @@ import io.leveret.admin.web.form.FormPairs;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -22,14 +24,25 @@ import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
+import io.leveret.model.control.MessageFilter;
+import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.QueueAction;
+import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.BindingView;
+import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.PolicyView;
+import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
+import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -44,12 +57,15 @@ import tools.jackson.databind.JsonNode;
 @Page
 class QueuePage {
     private static final int MAX_FETCH_COUNT = 100;
+    private static final int PREVIEW_COUNT = 3;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final MessageBrowser browser;
     private final Clock clock;
 
-    QueuePage(BrokerQueries queries, BrokerCommands commands, Clock clock) {
+    QueuePage(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser, Clock clock) {
+        this.browser = browser;
         this.queries = queries;
         this.commands = commands;
         this.clock = clock;
@@ -60,8 +76,9 @@ class QueuePage {
             @PathVariable String vhost,
             @PathVariable String name,
             @ModelAttribute("frame") PageFrame frame,
+            HttpServletRequest request,
             Model model) {
-        return page(vhost, name, frame, model);
+        return page(vhost, name, frame, request, model);
     }
 
     /** Serves the queue page by query parameter, for queue names that cannot appear in a URL path. */
@@ -70,8 +87,9 @@ class QueuePage {
             @RequestParam String vhost,
             @RequestParam String name,
             @ModelAttribute("frame") PageFrame frame,
+            HttpServletRequest request,
             Model model) {
-        return page(vhost, name, frame, model);
+        return page(vhost, name, frame, request, model);
     }
 
     /** Handles all forms of the page. The queue name is a form field, because not every name is valid in a path. */
@@ -109,9 +127,12 @@ class QueuePage {
         return redirect;
     }
 
-    private String page(String vhost, String name, PageFrame frame, Model model) {
-        NoAccessException.requireVhostAccess(frame.user(), vhost);
-        QueueView queue = queries.get(QueueMutations.path(vhost, name), QueueView.class);
+    private String page(String vhost, String name, PageFrame frame, HttpServletRequest request, Model model) {
+        QueueView queue = queries.get(QueueActionPages.preparePage(vhost, name, frame, model), QueueView.class);
+        // Refreshes do not replace the messages, so they need not read them from disk.
+        if (!FragmentInterceptor.isFromScript(request)) {
+            addOldestMessages(queue, model);
+        }
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
         model.addAttribute(
@@ -131,6 +152,28 @@ class QueuePage {
         model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
         model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.QUEUE, vhost, name));
         return "queue/page";
+    }
+
+    /** Adds the first few messages, unless the leader has not responded. A failure affects only their panel. */
+    private void addOldestMessages(QueueView queue, Model model) {
+        QueueFigures stats = queue.figures();
+        Long count = stats == null ? null : stats.messages();
+        if (count == null || count == 0) {
+            return;
+        }
+        try {
+            MessagePage page =
+                    browser.browse(queue.vhost(), queue.name(), MessageQuery.of(MessageFilter.ALL, PREVIEW_COUNT));
+            model.addAttribute(
+                    "oldest",
+                    page.messages().stream()
+                            .map(message -> MessageRow.of(queue.vhost(), message, clock.instant()))
+                            .toList());
+        } catch (BrokerRefusedException e) {
+            model.addAttribute("problem", MessagePages.describe(e));
+        } catch (BrokerUnavailableException e) {
+            model.addAttribute("problem", "The messages cannot be read now. Reload the page to try again.");
+        }
     }
 
     private @Nullable PolicyView findPolicy(String path, String vhost, @Nullable String name) {
@@ -170,10 +213,37 @@ class QueuePage {
                 new FetchRequest(limit, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.MAX_PAYLOAD_BYTES);
         if (!mode.endsWith("_requeue_true")) {
             removalConfirmation(vhost, name, mode, limit).requireConfirmed(fields);
+        } else {
+            confirmIfCounted(
+                    queries.get(QueueMutations.path(vhost, name).withoutStats(), QueueView.class), limit, fields);
         }
         CommandResponse response = commands.apply(QueueMutations.fetch(vhost, name, request));
         List<FetchedRow> messages = FetchedRow.parseAll(response.body());
         flash.addFlashAttribute("messages", messages);
+    }
+
+    /** Asks for a confirmation if the queue counts a requeued message as a failed delivery. */
+    private static void confirmIfCounted(QueueView queue, int count, Map<String, String> fields) {
+        Map<String, Object> policy = Objects.requireNonNullElse(queue.effectivePolicy(), Map.of());
+        if (!DelayedRetry.isTypeSet(queue.arguments(), policy)
+                && !QueueType.of(queue.type()).countsDeliveries()) {
+            return;
+        }
+        List<String> consequences = new ArrayList<>(List.of("This counts as a failed delivery of each message."));
+        if (PolicyPrecedence.value(PolicyKeys.DELIVERY_LIMIT, queue.arguments(), policy) instanceof Number limit
+                && limit.longValue() >= 0) {
+            consequences.add("A message that is returned more than " + Formats.count(limit.longValue(), "time")
+                    + " is dead-lettered. Without a dead-letter exchange it is lost.");
+        }
+        consequences.add("To read messages without changing them, cancel and choose “Browse messages”.");
+        String action = "Get up to " + Formats.count(count, "message");
+        new Confirmation(
+                        action + " from " + queue.name() + "?",
+                        consequences,
+                        List.of(),
+                        action,
+                        Paths.queue(queue.vhost(), queue.name()))
+                .requireConfirmed(fields);
     }
 
     private static Confirmation removalConfirmation(String vhost, String name, String mode, int count) {

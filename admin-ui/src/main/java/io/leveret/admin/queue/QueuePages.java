@@ -42,16 +42,18 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @Page
 class QueuePages {
     /** Maps each numeric column to its metric. */
-    private static final Map<String, QueueMeasure> MEASURES = Map.of(
-            "consumers", QueueMeasure.CONSUMERS,
-            "ready", QueueMeasure.READY,
-            "unacked", QueueMeasure.UNACKED,
-            "total", QueueMeasure.MESSAGES,
-            "bytes", QueueMeasure.BYTES,
-            "memory", QueueMeasure.MEMORY,
-            "in", QueueMeasure.PUBLISH_RATE,
-            "deliver", QueueMeasure.DELIVER_RATE,
-            "ack", QueueMeasure.ACK_RATE);
+    private static final Map<String, QueueMeasure> MEASURES = Map.ofEntries(
+            Map.entry("consumers", QueueMeasure.CONSUMERS),
+            Map.entry("ready", QueueMeasure.READY),
+            Map.entry("unacked", QueueMeasure.UNACKED),
+            Map.entry("total", QueueMeasure.MESSAGES),
+            Map.entry("retrying", QueueMeasure.RETRYING),
+            Map.entry("age", QueueMeasure.AGE),
+            Map.entry("bytes", QueueMeasure.BYTES),
+            Map.entry("memory", QueueMeasure.MEMORY),
+            Map.entry("in", QueueMeasure.PUBLISH_RATE),
+            Map.entry("deliver", QueueMeasure.DELIVER_RATE),
+            Map.entry("ack", QueueMeasure.ACK_RATE));
 
     private static final List<ColumnSelection.Column> AVAILABLE_COLUMNS = List.of(
             ColumnSelection.visibleByDefault("features", "Features"),
@@ -62,7 +64,9 @@ class QueuePages {
             ColumnSelection.visibleByDefault("consumers", "Consumers"),
             ColumnSelection.visibleByDefault("ready", "Ready"),
             ColumnSelection.visibleByDefault("unacked", "Unacked"),
+            ColumnSelection.hiddenByDefault("retrying", "Retrying"),
             ColumnSelection.visibleByDefault("total", "Total"),
+            ColumnSelection.hiddenByDefault("age", "Oldest"),
             ColumnSelection.hiddenByDefault("bytes", "Size"),
             ColumnSelection.hiddenByDefault("memory", "Memory"),
             ColumnSelection.visibleByDefault("in", "Incoming /s"),
@@ -164,6 +168,7 @@ class QueuePages {
         }
         addFilter(filters, current, groups, "busy", "Syncing", "mirror=syncing");
         addFilter(filters, current, groups, "bad", "Mirror down", "mirror=down");
+        addFilter(filters, current, groups, "warn", "On hold", "deliveries=paused");
         addFilter(filters, current, groups, "", "Internal", "kind=internal");
         Map<String, Long> leaders = new TreeMap<>();
         for (QueueSafety group : groups) {
@@ -198,6 +203,9 @@ class QueuePages {
     }
 
     private static boolean matches(QueueSafety group, Map<String, String> parameters) {
+        if (parameters.containsKey("deliveries") && group.queue().pause() == null) {
+            return false;
+        }
         // Internal queues are normally listed separately, but replication filters include them, as they hold data.
         if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));

@@ -7,13 +7,17 @@ import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.PauseView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,6 +92,9 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         if ("lazy".equals(policy.get("queue-mode"))
                 || "lazy".equals(queue().arguments().get("x-queue-mode"))) {
             features.add(new Feature("lazy", "bodies kept on disk"));
+        }
+        if (isRetryEnabled()) {
+            features.add(new Feature("Retry", "delayed retry: " + queue().delayedRetry()));
         }
         FEATURES_BY_KEY.keySet().stream().sorted().forEach(key -> {
             Feature feature = FEATURES_BY_KEY.get(key);
@@ -175,6 +182,9 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         if (safety.verdict().isOutage() && safety.verdict() != Verdict.INCOMPLETE) {
             return Pill.of("bad", verdict().text().toLowerCase(Locale.ROOT));
         }
+        if (queue().pause() != null) {
+            return new Pill("warn", "on hold", "An operator has paused the deliveries. Publishing continues.");
+        }
         if (safety.isSyncing()) {
             return Pill.of("busy", "syncing");
         }
@@ -189,6 +199,54 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     public NumericCell unacked() {
         QueueFigures stats = queue().figures();
         return NumericCell.of(stats == null ? null : stats.unacked());
+    }
+
+    /** Describes the duration of the pause. Empty if the queue is not paused. */
+    public String holdSentence() {
+        PauseView pause = queue().pause();
+        if (pause == null) {
+            return "";
+        }
+        Long until = pause.until();
+        return "The hold began at " + Formats.time(Instant.ofEpochMilli(pause.since()))
+                + " UTC. Publishing continues."
+                + (until == null
+                        ? ""
+                        : " Deliveries resume " + Formats.timeUntil(Instant.ofEpochMilli(until), clock.instant())
+                                + ".");
+    }
+
+    private boolean isRetryEnabled() {
+        return queue().delayedRetry() != null && !"disabled".equals(queue().delayedRetry());
+    }
+
+    /** Whether the queue delays retries, or still has messages that wait for one. */
+    public boolean hasRetries() {
+        QueueFigures stats = queue().figures();
+        return isRetryEnabled() || (stats != null && stats.nextRetryAtMillis() != null);
+    }
+
+    /** Returns a sentence for each retry setting that is invalid or has no effect. */
+    public List<String> retryWarnings() {
+        return DelayedRetry.warnings(
+                queue().arguments(), Objects.requireNonNullElse(queue().effectivePolicy(), Map.of()));
+    }
+
+    public NumericCell retrying() {
+        QueueFigures stats = queue().figures();
+        return NumericCell.of(stats == null ? null : stats.retrying());
+    }
+
+    public String nextRetry() {
+        QueueFigures stats = queue().figures();
+        Long dueAt = stats == null ? null : stats.nextRetryAtMillis();
+        return dueAt == null ? "" : "next " + Formats.timeUntil(Instant.ofEpochMilli(dueAt), clock.instant());
+    }
+
+    public String oldestAge() {
+        QueueFigures stats = queue().figures();
+        Long seconds = stats == null ? null : stats.oldestAgeSeconds();
+        return seconds == null ? Formats.UNKNOWN : Formats.duration(Duration.ofSeconds(seconds));
     }
 
     public NumericCell total() {

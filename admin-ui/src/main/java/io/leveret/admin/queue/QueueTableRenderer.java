@@ -55,7 +55,9 @@ final class QueueTableRenderer {
         writeNumber("consumers", "Consumers", new QueueRow.NumericCell(row.consumers(), "num"));
         writeNumber("ready", "Ready", row.ready());
         writeNumber("unacked", "Unacked", row.unacked());
+        writeNumber("retrying", "Retrying", row.retrying());
         writeNumber("total", "Total", row.total());
+        writeNumber("age", "Oldest", new QueueRow.NumericCell(row.oldestAge(), "num"));
         if (columns.has("bytes")) {
             openCell("Size", "num").text(row.bytes()).close();
         }

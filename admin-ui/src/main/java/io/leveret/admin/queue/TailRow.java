@@ -2,8 +2,8 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.TailedMessage;
+import org.jspecify.annotations.Nullable;
 
 /** A message from the tail of a queue, formatted for display. */
 public record TailRow(TailedMessage message) {
@@ -22,8 +22,8 @@ public record TailRow(TailedMessage message) {
                 + (content.payloadEncoding().equals("base64") ? ", shown as base64" : "");
     }
 
-    public String properties() {
+    public @Nullable MessageContent content() {
         TailedMessage.Content content = message.content();
-        return content == null || content.properties().isEmpty() ? "" : Json.serialize(content.properties());
+        return content == null ? null : MessageContent.of(content);
     }
 }

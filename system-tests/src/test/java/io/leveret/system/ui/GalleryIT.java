@@ -72,6 +72,7 @@ class GalleryIT {
         take(operator, "exchange-delete", "/exchange/delete?in=%2F&name=shop");
         take(operator, "queue", "/queues/%2F/orders.new");
         take(operator, "tail", "/queue/tail?in=%2F&name=orders.failed");
+        take(operator, "messages", "/queue/messages?in=%2F&name=orders.failed");
         take(operator, "moves", "/queue/moves?in=%2F&name=orders.failed");
         take(operator, "vhost", "/vhosts/%2F");
         take(operator, "node", "/nodes/" + Cluster.name(1));

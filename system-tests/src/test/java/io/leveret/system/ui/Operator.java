@@ -94,6 +94,16 @@ final class Operator implements AutoCloseable {
         });
     }
 
+    /** Clicks the button with this text inside an element. */
+    void clicks(String selector, String text) {
+        await().until(() -> {
+            browser.findElement(By.cssSelector(selector))
+                    .findElement(By.xpath(".//button[normalize-space(text())='" + text + "']"))
+                    .click();
+            return true;
+        });
+    }
+
     /** Opens the panel with this title, unless it is open. */
     void unfolds(String title) {
         browser.findElements(By.xpath("//details[not(@open)]/summary[.='" + title + "']"))

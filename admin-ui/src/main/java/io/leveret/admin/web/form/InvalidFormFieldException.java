@@ -4,7 +4,7 @@ package io.leveret.admin.web.form;
 public final class InvalidFormFieldException extends RuntimeException {
     private final String field;
 
-    InvalidFormFieldException(String field, String message) {
+    public InvalidFormFieldException(String field, String message) {
         super(message);
         this.field = field;
     }

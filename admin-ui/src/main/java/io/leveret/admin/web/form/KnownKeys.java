@@ -14,6 +14,7 @@ public final class KnownKeys {
             PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT,
             PolicyKeys.DELAYED_RETRY_MIN,
             PolicyKeys.DELAYED_RETRY_MAX,
+            PolicyKeys.DELAYED_RETRY_MULTIPLIER,
             PolicyKeys.CACHE_SIZE,
             PolicyKeys.CACHE_TTL,
             PolicyKeys.QUEUE_VERSION,

@@ -18,6 +18,11 @@ public final class FragmentInterceptor implements HandlerInterceptor {
 
     private static final Pattern ID = Pattern.compile("[a-z-]{1,40}");
 
+    /** Whether the script made the request, to update a page that is already open. */
+    public static boolean isFromScript(HttpServletRequest request) {
+        return request.getHeader(HEADER) != null;
+    }
+
     @Override
     public void postHandle(
             HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable ModelAndView page) {

@@ -74,6 +74,12 @@ public final class Formats {
         return seconds / 86_400 + " d " + seconds % 86_400 / 3600 + " h";
     }
 
+    /** Formats the time until an event, such as {@code in 16 min}, or {@code now} if it is due. */
+    public static String timeUntil(Instant event, Instant now) {
+        Duration remaining = Duration.between(now, event);
+        return remaining.toSeconds() < 1 ? "now" : "in " + duration(remaining);
+    }
+
     /** Formats a time in UTC, such as {@code 2026-03-12 09:14:03}. */
     public static String time(Instant instant) {
         return TIMESTAMP_FORMAT.format(instant);

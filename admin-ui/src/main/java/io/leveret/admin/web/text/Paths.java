@@ -17,6 +17,11 @@ public final class Paths {
         return "/queue/moves?in=" + encode(vhost) + "&name=" + encode(name);
     }
 
+    /** Returns the URL of a queue's message browser. */
+    public static String messages(String vhost, String name) {
+        return "/queue/messages?in=" + encode(vhost) + "&name=" + encode(name);
+    }
+
     public static String exchange(String vhost, String name) {
         return objectPath("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
     }

@@ -6,6 +6,7 @@ import io.leveret.admin.cluster.Caller;
 import io.leveret.admin.cluster.ClusterSettings;
 import io.leveret.admin.history.PolicyVersion;
 import io.leveret.admin.queue.FetchedRow;
+import io.leveret.admin.queue.MessageContent;
 import jakarta.servlet.http.Cookie;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,7 +37,15 @@ class FlashCookieTest {
                 "done", "Policy “p” is deleted.",
                 "undo", new PolicyVersion("policies", "/", "p", "{\"pattern\":\"^a\"}"),
                 "typed", SubmittedForm.of("add", Map.of("password", "secret")),
-                "messages", List.of(new FetchedRow("head", "", "payload")),
+                "messages",
+                        List.of(new FetchedRow(
+                                "head",
+                                new MessageContent(
+                                        List.of(new MessageContent.Property("type", "t")),
+                                        List.of(),
+                                        List.of(),
+                                        "cA==",
+                                        true))),
                 "none", List.of());
         MockHttpServletResponse response = new MockHttpServletResponse();
 

@@ -6,6 +6,7 @@ import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -349,11 +351,48 @@ class BrowserTest extends AdminTest {
     }
 
     @Test
+    void aLongSearchShowsItsProgressAndCanBeCancelledAndContinued() {
+        AtomicBoolean mayEnd = new AtomicBoolean();
+        NODE.on(
+                "POST /queues/%2F/plain/browse",
+                request -> {
+                    boolean isFirst = !request.body().contains("after");
+                    boolean isLast = !isFirst && mayEnd.get();
+                    List<MessagePage.Group> groups =
+                            isFirst || isLast ? List.of(new MessagePage.Group("rejected", "orders", 600)) : List.of();
+                    return FakeNode.json(
+                            200,
+                            new MessagePage(
+                                    List.of(),
+                                    groups.size() * 600L,
+                                    groups,
+                                    0,
+                                    0,
+                                    600,
+                                    1_200,
+                                    isLast ? null : "1-600",
+                                    "1-1200"));
+                });
+        browser.get(url("/queue/messages?in=%2F&name=plain&group=1"));
+        await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("scan-status"), "600 of 1,200"));
+
+        button("Cancel search").click();
+        await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("scan-status"), "is cancelled"));
+        mayEnd.set(true);
+        browser.findElement(By.linkText("Continue search")).click();
+
+        await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("scan-status"), "1,200 of 1,200"));
+        assertThat(browser.findElement(By.id("rows")).getText())
+                .isEqualToIgnoringWhitespace("1,200 rejected in orders");
+    }
+
+    @Test
     void fetchedMessagesAreInView() {
         NODE.on(
                 "POST /queues/%2F/plain/get",
                 request -> FakeNode.json(200, List.of(Map.of("payload", "hello", "payload_encoding", "string"))));
         browser.get(url("/queues/%2F/plain"));
+        browser.findElement(By.cssSelector("#get summary")).click();
         button("Get messages").click();
 
         WebElement payload = await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("#get pre")));

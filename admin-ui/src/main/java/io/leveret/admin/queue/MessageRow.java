@@ -1,0 +1,96 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.model.view.BrowsedMessage;
+import io.leveret.model.view.DeadLetterView;
+import io.leveret.model.view.TailedMessage;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** A message in the message browser, formatted for display. {@code content} is null if it cannot be read from disk. */
+public record MessageRow(
+        String vhost, BrowsedMessage message, @Nullable MessageContent content, Instant now) {
+    private static final int MAX_SNIPPET_CHARS = 200;
+
+    static MessageRow of(String vhost, BrowsedMessage message, Instant now) {
+        TailedMessage.Content content = message.content();
+        return new MessageRow(vhost, message, content == null ? null : MessageContent.of(content), now);
+    }
+
+    public String number() {
+        return Formats.number(message.position() + 1);
+    }
+
+    /** Returns the beginning of the body, or a placeholder if that is not text. */
+    public String snippet() {
+        TailedMessage.Content raw = message.content();
+        if (raw == null || content == null) {
+            return "(cannot be read from disk)";
+        }
+        if (raw.payload().isBlank()) {
+            return message.payloadBytes() == 0 ? "(empty)" : "(blank)";
+        }
+        return content.isBase64() ? "(binary)" : MessageContent.shorten(raw.payload(), MAX_SNIPPET_CHARS);
+    }
+
+    /** Returns why the message was dead-lettered, or else its routing key, followed by its size. */
+    public String summary() {
+        DeadLetterView death = message.deadLetter();
+        TailedMessage.Content raw = message.content();
+        String origin = death != null ? death.summary() : raw == null ? "" : raw.routingKey();
+        return (origin.isEmpty() ? "" : origin + " · ") + Formats.bytes(message.payloadBytes());
+    }
+
+    /** Returns the state, or null if the message is ready. */
+    public @Nullable Pill state() {
+        if (message.state().equals(BrowsedMessage.READY)) {
+            return null;
+        }
+        Long dueAt = message.dueAtMillis();
+        return Pill.of("busy", message.state() + (dueAt == null ? "" : ", due " + relativeTime(dueAt)));
+    }
+
+    /** Explains the reason for which the message was dead-lettered. Empty if it is unknown. */
+    public String cause() {
+        DeadLetterView death = message.deadLetter();
+        return switch (death == null ? "" : death.reason()) {
+            case "rejected" -> "A consumer rejected it, and did not ask to requeue it.";
+            case "expired" -> "Its time to live ended before a consumer acked it.";
+            case "maxlen" -> "The queue had reached its length limit.";
+            case "delivery_limit" -> "Consumers returned it more often than the delivery limit allows.";
+            default -> "";
+        };
+    }
+
+    public String sourceLink() {
+        DeadLetterView death = message.deadLetter();
+        return death == null ? "" : Paths.queue(vhost, death.sourceQueue());
+    }
+
+    /** Describes how the message was routed, and what has happened to it in this queue. */
+    public String history() {
+        TailedMessage.Content raw = message.content();
+        Long expiresAt = message.expiresAtMillis();
+        String deliveries = message.deliveryCount() > 0
+                ? " Returned " + Formats.count(message.deliveryCount(), "time") + "."
+                : message.isRedelivered() ? " Marked as redelivered." : "";
+        return (raw == null ? "" : "Exchange " + Formats.exchange(raw.exchange()) + ", key “" + raw.routingKey() + "”.")
+                + deliveries
+                + (expiresAt == null ? "" : " Expires " + relativeTime(expiresAt) + ".");
+    }
+
+    public boolean isTruncated() {
+        TailedMessage.Content raw = message.content();
+        return raw != null && raw.isCut();
+    }
+
+    public boolean isUnacked() {
+        return message.state().equals(BrowsedMessage.UNACKED);
+    }
+
+    private String relativeTime(long millis) {
+        return Formats.timeUntil(Instant.ofEpochMilli(millis), now);
+    }
+}
