@@ -20,13 +20,25 @@ final class BytePattern {
 
     boolean occursIn(byte[] bytes) {
         int matched = 0;
-        for (byte next : bytes) {
-            matched = advance(matched, next);
+        for (int i = indexOfFirstByte(bytes, 0); i < bytes.length; ) {
+            matched = advance(matched, bytes[i]);
             if (matched == pattern.length) {
                 return true;
             }
+            i = matched == 0 ? indexOfFirstByte(bytes, i + 1) : i + 1;
         }
         return false;
+    }
+
+    /** Skips to where a match can start, or to the end. This loop is much faster than {@link #advance}. */
+    private int indexOfFirstByte(byte[] bytes, int from) {
+        byte first = pattern[0];
+        for (int i = from; i < bytes.length; i++) {
+            if (bytes[i] == first) {
+                return i;
+            }
+        }
+        return bytes.length;
     }
 
     private int advance(int matched, byte next) {

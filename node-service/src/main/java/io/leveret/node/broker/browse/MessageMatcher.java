@@ -104,11 +104,17 @@ public final class MessageMatcher {
     private static Predicate<Message> hasText(String text) {
         BytePattern pattern = new BytePattern(text);
         Predicate<String> hasPattern = value -> pattern.occursIn(value.getBytes(StandardCharsets.UTF_8));
+        // Strings are stored as they are searched for, so most properties need no decoding.
+        boolean mayBeEncoded = text.matches("[-+.0-9E]+") || "true false NaN -Infinity".contains(text);
         return message -> pattern.occursIn(message.body())
                 || hasPattern.test(message.routingKey())
-                || visibleProperties(message).fields().values().stream()
-                        // The delivery mode, priority and timestamp would match most searches for a digit.
-                        .anyMatch(value -> !(value instanceof Number) && anyValue(value, hasPattern));
+                || ((mayBeEncoded || pattern.occursIn(message.header())) && anyProperty(message, hasPattern));
+    }
+
+    /** Omits the delivery mode, priority and timestamp, which would match most searches for a digit. */
+    private static boolean anyProperty(Message message, Predicate<String> condition) {
+        return visibleProperties(message).fields().values().stream()
+                .anyMatch(value -> !(value instanceof Number) && anyValue(value, condition));
     }
 
     private static MessageProperties visibleProperties(Message message) {

@@ -187,6 +187,7 @@ class MessageBrowserTest {
         assertThat(search("q", "{'header':'n','routing_key':'us'}")).containsExactly("two");
         assertThat(search("q", "{'message_id':'m-3'}")).containsExactly("three");
         assertThat(search("q", "{'text':'m-'}")).containsExactly("three");
+        assertThat(search("q", "{'text':'77'}")).containsExactly("two");
         assertThat(search("q", "{'text':'eu'}")).containsExactly("grüße");
         for (String filter : List.of("{'text':'hidden'}", "{'header':'BCC'}", "{'body':'TWO'}", "{'body':'eu'}")) {
             assertThat(search("q", filter)).as(filter).isEmpty();
