@@ -6,6 +6,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.MoveRequest;
@@ -91,7 +92,7 @@ class MessageBrowser {
             while (offset < first.size()) {
                 offset += writePart(readPart(path, offset), response);
             }
-        } catch (IOException | BrokerRefusedException | BrokerUnavailableException e) {
+        } catch (IOException | BrokerRefusedException | BrokerUnavailableException | UnknownOutcomeException e) {
             // The status has been sent, and an error text would become part of the file.
         }
     }
