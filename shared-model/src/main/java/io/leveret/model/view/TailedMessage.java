@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the newest messages of a queue, in state {@code ready}, {@code unacked} or {@code gone}. Its id is stable
- * across responses and leader changes. {@code content} is null if the message is only on disk and was not loaded.
+ * One of the newest messages of a queue, in state {@code ready}, {@code unacked}, {@code retrying} or {@code gone}. Its
+ * id is stable across responses and leader changes. {@code content} is null if the message is only on disk and was not
+ * loaded.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TailedMessage(

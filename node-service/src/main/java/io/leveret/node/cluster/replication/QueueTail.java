@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.MessageStatus;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
@@ -28,6 +29,8 @@ public final class QueueTail {
         READY,
         /** Delivered to a consumer, but not acked yet. */
         UNACKED,
+        /** Waiting for its next delivery after a requeue. */
+        RETRYING,
         /** No longer in the queue. */
         GONE
     }
@@ -65,16 +68,21 @@ public final class QueueTail {
             copies.forEach(copy -> newest.put(copy.id(), Arrival.of(copy.id(), copy.message())));
             return newest.values().stream()
                     .skip(Math.max(0, newest.size() - RecentMessages.MAX_MESSAGES))
-                    .map(arrival -> new Entry(arrival, stateOf(live, arrival.id())))
+                    .map(arrival ->
+                            new Entry(arrival, stateOf(leadership.queue().status(arrival.id()))))
                     .toList();
         });
     }
 
-    private static State stateOf(LiveMessages live, MessageId id) {
-        if (live.isReady(id)) {
-            return State.READY;
+    private static State stateOf(@Nullable MessageStatus status) {
+        if (status == null) {
+            return State.GONE;
         }
-        return live.contains(id) ? State.UNACKED : State.GONE;
+        return switch (status.state()) {
+            case READY, DELAYED -> State.READY;
+            case UNACKED -> State.UNACKED;
+            case RETRYING -> State.RETRYING;
+        };
     }
 
     private static QueueUnavailableException notLeader() {

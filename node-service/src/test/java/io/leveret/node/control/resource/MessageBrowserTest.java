@@ -128,6 +128,7 @@ class MessageBrowserTest {
                 .containsExactly("retrying 1", "unacked 0", "ready 0");
         assertThat(messages.get(0).dueAtMillis()).isGreaterThan(System.currentTimeMillis());
         assertThat(search("q", "{'state':'retrying'}")).containsExactly("0");
+        expect(200, "\"state\":\"retrying\"", node.get("/queues/%2F/q/tail"));
 
         // Neither is a dead letter, so both return to where they were.
         assertThat(move("{'action':'requeue','filter':{'routing_key':'q'}}").moved())
