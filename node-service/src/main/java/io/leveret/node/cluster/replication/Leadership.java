@@ -117,8 +117,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
-        DeadLetterSource source = new DeadLetterSource(replica.incarnation(), placement.epoch());
-        DeadLetterSink sink = context.deadLetterSinkFactory().create(replica.name(), source, replica.executor());
         this.recentMessages = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
                 new LeaderDependencies(
@@ -129,8 +127,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                         (requests, callback) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                         context.deliveryMemory(),
-                        // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
-                        policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink),
+                        createDeadLetterSink(placement, policy),
                         context.keyMemory,
                         inheritance,
                         this),
@@ -160,6 +157,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.lazyCommitPoint =
                 disk.loop().longDelay().newTask(replica.executor().withErrorHandling(this::sendCommitPointIfIdle));
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
+    }
+
+    private DeadLetterSink createDeadLetterSink(ReplicaSet placement, QueuePolicy policy) {
+        DeadLetterSource source = new DeadLetterSource(replica.incarnation(), placement.epoch());
+        DeadLetterSink sink = context.deadLetterSinkFactory().create(replica.name(), source, replica.executor());
+        // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
+        return policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink);
     }
 
     private Inheritance inherit(ReplicaSet placement) {
