@@ -181,6 +181,7 @@ class ClaimClusterTest {
     void aLateClaimTakesNothingFromAnotherConsumer() {
         declare(QUORUM, 2);
         TestSubscriber late = consume("c", 1, 2);
+        await().until(() -> late.knowsIds(2));
         CompletableFuture<Void> metadata = new CompletableFuture<>();
         cluster.node("c").hearNothingUntil(metadata);
         cluster.kill("a");
@@ -192,7 +193,7 @@ class ClaimClusterTest {
         assertThat(other.deliveries).containsExactly(new Delivery(1, "m1", true));
 
         late.settle(1, 2, Settlement.ACK);
-        late.executeAndWait(late.subscription()::pause);
+        late.executeAndWait(late.subscription()::cancel); // a pause would reach the leader only after the claim
         metadata.complete(null);
 
         cluster.awaitHeld(1, "q", "b");
