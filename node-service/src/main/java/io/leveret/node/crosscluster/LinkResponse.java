@@ -23,9 +23,16 @@ record LinkResponse(
         this(site, definitions, responses, Changes.UNKNOWN);
     }
 
-    /** Changes since the last poll: a patch to the definitions, and the deleted or lost queues (null if unknown). */
-    record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
-        static final Changes UNKNOWN = new Changes(null, null);
+    /**
+     * Changes since the last poll: a patch to the definitions, and the deleted or lost queues (null if unknown).
+     *
+     * @param offersRequeues whether a pull may ask for delivery counts and due times
+     */
+    record Changes(
+            @Nullable SnapshotPatch patch,
+            @Nullable List<QueueTombstones.Tombstone> tombstones,
+            boolean offersRequeues) {
+        static final Changes UNKNOWN = new Changes(null, null, false);
 
         private void write(RecordWriter out) {
             out.putFlag(patch != null);
@@ -39,6 +46,9 @@ record LinkResponse(
                     writer.putVarint(tombstone.deletedEpoch());
                 });
             }
+            if (offersRequeues) {
+                out.putFlag(true); // release 1.1.0 ignores it
+            }
         }
 
         private static Changes read(RecordReader in) {
@@ -47,7 +57,8 @@ record LinkResponse(
                     in.getFlag()
                             ? in.getList(
                                     reader -> new QueueTombstones.Tombstone(reader.getShortText(), reader.getVarint()))
-                            : null);
+                            : null,
+                    in.remaining() > 0 && in.getFlag());
         }
     }
 

@@ -103,7 +103,8 @@ public final class LinkServer implements AutoCloseable {
         DefinitionsSnapshot fullSnapshot = isUnchanged || previous != null ? null : current;
         LinkResponse.Changes changes = new LinkResponse.Changes(
                 isUnchanged || previous == null ? null : SnapshotPatch.between(previous, current),
-                sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()));
+                sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()),
+                new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY));
         return services.leaders()
                 .dispatch(image, vhost, poll.requests(), poll.acceptsMessages())
                 .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));

@@ -7,6 +7,8 @@ import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
@@ -36,6 +38,9 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     private VhostSiteInfo remoteSite;
     private @Nullable String alarm;
     private boolean hasTriedLegacyCleanup;
+
+    /** Whether all nodes of both clusters can copy delivery counts and due times. */
+    private boolean copiesRequeues;
 
     /** The active cluster's metadata index when a rollback marker was last stored, and when ids were last compared. */
     private long markedIndex;
@@ -220,12 +225,15 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
 
     @Override
     public List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws LinkException {
-        LinkRequest.Poll poll = new LinkRequest.Poll(definitions.digest(), alarm == null, requests);
+        LinkRequest.Poll poll =
+                new LinkRequest.Poll(definitions.digest(), alarm == null, withRequeuesIfSupported(requests));
         LinkResponse response = active.send(
                 remoteSite.history() == null ? poll : new LinkRequest.PollChanges(poll, deletions.receivedIndex()));
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
+        copiesRequeues =
+                response.changes().offersRequeues() && new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY);
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }
@@ -242,6 +250,15 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         return IntStream.range(0, requests.size())
                 .mapToObj(i -> deletions.applyDeletions(
                         requests.get(i).queue(), response.responses().get(i)))
+                .toList();
+    }
+
+    private List<QueueCopyRequest.Addressed> withRequeuesIfSupported(List<QueueCopyRequest.Addressed> requests) {
+        return requests.stream()
+                .map(addressed -> copiesRequeues && addressed.request() instanceof QueueCopyRequest.Pull pull
+                        ? new QueueCopyRequest.Addressed(
+                                addressed.queue(), new QueueCopyRequest.Pull(pull.session(), true))
+                        : addressed)
                 .toList();
     }
 

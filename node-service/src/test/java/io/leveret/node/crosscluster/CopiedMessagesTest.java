@@ -9,6 +9,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.testing.ErrorLines;
 import java.time.Duration;
@@ -70,6 +72,32 @@ class CopiedMessagesTest extends TwoClusters {
                 .contains("passive");
         promote(second);
         assertThat(takeAll(second, "orders")).isEqualTo(numbers(0, 200));
+    }
+
+    @Test
+    void countsAndDueTimesFollowOnceBothClustersSupportThem() throws Exception {
+        Channel active = channel(first);
+        for (Feature feature : List.of(Feature.CONSUMER_CLAIMS, Feature.DELAYED_RETRY)) {
+            first.define(FeatureFlags.changeToEnable(feature.flag()));
+        }
+        declare(active, "jobs", Map.of("x-delayed-retry-type", "returned", "x-delayed-retry-min", 3_600_000));
+        publish(active, "jobs", 0, 3);
+        active.basicNack(active.basicGet("jobs", false).getEnvelope().getDeliveryTag(), false, true);
+        follow(second, first);
+        assertThat(length(second, "jobs")).isEqualTo(3);
+
+        for (Feature feature : List.of(Feature.CONSUMER_CLAIMS, Feature.DELAYED_RETRY)) {
+            second.define(FeatureFlags.changeToEnable(feature.flag()));
+        }
+        await().atMost(SOON).until(() -> length(second, "jobs") == 2);
+        active.basicReject(active.basicGet("jobs", false).getEnvelope().getDeliveryTag(), true);
+        await().atMost(SOON).until(() -> active.messageCount("jobs") == 2);
+        switchOver(second, "{" + uris(second) + "}");
+
+        GetResponse rejected = channel(second).basicGet("jobs", true);
+        assertThat(rejected.getProps().getHeaders()).containsEntry("x-delivery-count", 1L);
+        assertThat(takeAll(second, "jobs")).containsExactly(2);
+        assertThat(channel(second).queuePurge("jobs").getMessageCount()).isOne();
     }
 
     @Test

@@ -16,6 +16,9 @@ final class AcceptTimes {
 
     private static final int STRIDE = 3;
 
+    /** The time of a sample whose messages have no known time. */
+    private static final long UNKNOWN = 0;
+
     /** The epoch, index and time of each sample, in id order. */
     private long[] samples = {};
 
@@ -54,11 +57,11 @@ final class AcceptTimes {
         return high;
     }
 
-    /** Returns about when the message was accepted, or null if its leader recorded no time. */
+    /** Returns about when the message was accepted, or null if that is unknown. */
     @Nullable
     Long get(MessageId id) {
         int sample = floor(id);
-        return sample >= 0 && epoch(sample) == id.epoch() ? millis(sample) : null;
+        return sample >= 0 && epoch(sample) == id.epoch() && millis(sample) != UNKNOWN ? millis(sample) : null;
     }
 
     /** Adds a sample, and discards those of messages that have left, and of later publishes, which were undone. */
@@ -66,15 +69,29 @@ final class AcceptTimes {
         int end = floor(new MessageId(id.epoch(), id.index() - 1)) + 1;
         int start = time.oldestId().equals(MessageId.ZERO) ? end : Math.min(end, Math.max(0, floor(time.oldestId())));
         samples = Arrays.copyOfRange(samples, STRIDE * start, STRIDE * (end + 1));
-        samples[samples.length - 3] = id.epoch();
-        samples[samples.length - 2] = id.index();
-        samples[samples.length - 1] = time.millis();
-        if (size() > MAX_SAMPLES) {
+        set(size() - 1, id, time.millis());
+        while (size() > MAX_SAMPLES) {
             int dropped = leastSignificant(time.millis());
             System.arraycopy(
                     samples, STRIDE * (dropped + 1), samples, STRIDE * dropped, STRIDE * (size() - dropped - 1));
             samples = Arrays.copyOf(samples, samples.length - STRIDE);
         }
+    }
+
+    /** Makes the time of a message unknown, and so that of the later ones up to the next sample. */
+    void invalidate(MessageId id) {
+        int next = floor(id) + 1;
+        if (get(id) != null && !id(next - 1).equals(id)) {
+            samples = Arrays.copyOf(samples, samples.length + STRIDE);
+            System.arraycopy(samples, STRIDE * next, samples, STRIDE * (next + 1), STRIDE * (size() - next - 1));
+            set(next, id, UNKNOWN);
+        }
+    }
+
+    private void set(int sample, MessageId id, long millis) {
+        samples[STRIDE * sample] = id.epoch();
+        samples[STRIDE * sample + 1] = id.index();
+        samples[STRIDE * sample + 2] = millis;
     }
 
     /** Returns the inner sample whose removal causes the smallest relative error, preferably not an epoch's first. */
@@ -84,7 +101,7 @@ final class AcceptTimes {
         for (int sample = 1; sample < size() - 1; sample++) {
             double error =
                     (millis(sample + 1) - millis(sample - 1)) / (double) Math.max(1, nowMillis - millis(sample + 1));
-            if (error < bestError && epoch(sample) == epoch(sample - 1)) {
+            if (error >= 0 && error < bestError && millis(sample) != UNKNOWN && epoch(sample) == epoch(sample - 1)) {
                 best = sample;
                 bestError = error;
             }

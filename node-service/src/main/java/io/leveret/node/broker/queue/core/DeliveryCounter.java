@@ -61,7 +61,7 @@ final class DeliveryCounter {
         IdRangeSet ids = state.live().filterPresent(changedIds.build());
         // Without a reservation there may be a mirror of an older release, which could not decode the events.
         if (state.reservation() != null) {
-            state.requeueCounts().toEvents(ids).forEach(log::append);
+            state.toRequeuedEvents(ids).forEach(log::append);
         }
     }
 

@@ -191,7 +191,7 @@ public final class LiveMessages {
     }
 
     /** Returns the subset of the given ids that are in the queue. */
-    IdRangeSet filterPresent(IdRangeSet ids) {
+    public IdRangeSet filterPresent(IdRangeSet ids) {
         IdRangeSetBuilder present = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         for (int range = 0; range < ids.rangeCount(); range++) {
@@ -369,7 +369,7 @@ public final class LiveMessages {
         return readyBytes;
     }
 
-    long retryingCount() {
+    public long retryingCount() {
         return retryingCount;
     }
 

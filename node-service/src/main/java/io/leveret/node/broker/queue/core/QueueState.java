@@ -1,8 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.RequeueState;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,18 @@ public final class QueueState {
 
     public RequeueState requeues(MessageId id) {
         return auxiliary.requeueCounts.get(id.epoch(), id.index());
+    }
+
+    /** Returns the ids that have a {@link RequeueState}. Their messages may just have left. */
+    public IdRangeSet requeuedIds() {
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
+        auxiliary.requeueCounts.forEach((epoch, index, requeues) -> ids.add(epoch, index));
+        return ids.build();
+    }
+
+    /** Returns the events that give these messages their current {@link RequeueState}. */
+    public List<QueueEvent.Requeued> toRequeuedEvents(IdRangeSet ids) {
+        return auxiliary.requeueCounts.toEvents(ids);
     }
 
     /** Returns about when the queue accepted the message, or null if that is unknown. */
@@ -80,6 +94,11 @@ public final class QueueState {
         if (published.acceptTime() != null) {
             auxiliary.acceptTimes.add(id, published.acceptTime());
         }
+    }
+
+    /** Called for a message that is merged from another replica. Its accept time may be among the lost events. */
+    public void onMerged(MessageId id) {
+        auxiliary.acceptTimes.invalidate(id);
     }
 
     /** Called when an event can no longer be undone. Until then, the messages that it removed keep their counts. */

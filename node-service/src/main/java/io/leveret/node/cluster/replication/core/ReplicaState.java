@@ -295,6 +295,7 @@ public final class ReplicaState {
             return;
         }
         entry.isMessageAdded = live.add(copy.toEntry(true));
+        queue.onMerged(copy.id());
         markKnown(entry, IdRangeSet.of(copy.id()));
         PublishId publishId = copy.publishId();
         entry.isPublishIdAdded = publishId != null && dedupe.addMerged(publishId, copy.id(), knownIds);

@@ -59,6 +59,20 @@ class AcceptTimesTest {
     }
 
     @Test
+    void aMergedMessageDoesNotTakeTheTimeOfAnEarlierOne() {
+        AcceptTimes times = new AcceptTimes();
+        times.add(new MessageId(1, 1), new AcceptTime(1000, MessageId.ZERO));
+        times.add(new MessageId(1, 5), new AcceptTime(9000, new MessageId(1, 1)));
+        times.invalidate(new MessageId(1, 3));
+        times.invalidate(new MessageId(1, 4));
+
+        assertThat(List.of(2, 3, 4, 5))
+                .map(index -> times.get(new MessageId(1, index)))
+                .containsExactly(1000L, null, null, 9000L);
+        assertThat(times.size()).isEqualTo(3);
+    }
+
+    @Test
     void aBacklogOfADayTakesBoundedMemoryAndIsAtMostATenthOff() {
         AcceptTimes times = new AcceptTimes();
         MessageId first = new MessageId(1, 1);

@@ -5,6 +5,8 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import java.util.List;
 
@@ -29,6 +31,9 @@ public final class QueueCopyCodec {
     private static final int CHECKSUM = 32;
     private static final int GET_CONSUMER_STATUS = 33;
     private static final int SET_CONSUMER_STATUS = 34;
+    private static final int PULL_WITH_REQUEUES = 35;
+    private static final int PUT_WITH_REQUEUES = 36;
+    private static final int BATCH_WITH_REQUEUES = 34;
     private static final int CHECKSUMS = 32;
     private static final int CONSUMER_STATUS = 33;
 
@@ -50,10 +55,11 @@ public final class QueueCopyCodec {
             out.putByte(SET_CONSUMER_STATUS);
             out.putFlag(update.isInUse());
         } else if (request instanceof QueueCopyRequest.Pull pull) {
-            writeHeader(out, PULL, pull.session());
+            writeHeader(out, pull.wantsRequeues() ? PULL_WITH_REQUEUES : PULL, pull.session());
         } else if (request instanceof QueueCopyRequest.Put put) {
-            writeHeader(out, PUT, put.session());
+            writeHeader(out, put.requeued().isEmpty() ? PUT : PUT_WITH_REQUEUES, put.session());
             writeChanges(out, put.fragments(), put.known(), put.removed());
+            writeRequeued(out, put.requeued());
         } else if (request instanceof QueueCopyRequest.Read read) {
             out.putByte(READ);
             out.putRanges(read.ids());
@@ -72,13 +78,14 @@ public final class QueueCopyCodec {
         return switch (type) {
             case SURVEY -> new QueueCopyRequest.Survey(in.getFixedLong(), readId(in));
             case COMPARE -> new QueueCopyRequest.Compare(in.getFixedLong(), readLiveIds(in));
-            case PULL -> new QueueCopyRequest.Pull(in.getFixedLong());
-            case PUT ->
+            case PULL, PULL_WITH_REQUEUES -> new QueueCopyRequest.Pull(in.getFixedLong(), type != PULL);
+            case PUT, PUT_WITH_REQUEUES ->
                 new QueueCopyRequest.Put(
                         in.getFixedLong(),
                         in.getList(QueueCopyCodec::readFragment),
                         in.getRanges(),
-                        readMessageIds(in));
+                        readMessageIds(in),
+                        type == PUT ? List.of() : in.getList(QueueCopyCodec::readRequeued));
             case READ -> skipUnusedFlag(new QueueCopyRequest.Read(in.getRanges()), in);
             case CHECKSUM -> new QueueCopyRequest.Checksum(in.getRanges());
             case GET_CONSUMER_STATUS -> new QueueCopyRequest.GetConsumerStatus();
@@ -102,13 +109,14 @@ public final class QueueCopyCodec {
             out.putRanges(compared.known());
             out.putFlag(false);
         } else if (response instanceof QueueCopyResponse.Batch batch) {
-            out.putByte(BATCH);
+            out.putByte(batch.requeued().isEmpty() ? BATCH : BATCH_WITH_REQUEUES);
             writeChanges(out, batch.fragments(), batch.known(), batch.removed());
             out.putId(batch.sentUpTo());
             out.putId(batch.committed());
             out.putVarint(batch.status().messages());
             out.putVarint(batch.status().unsent());
             out.putByte(batch.status().quiescentMode().ordinal());
+            writeRequeued(out, batch.requeued());
         } else if (response instanceof QueueCopyResponse.Checksums page) {
             out.putByte(CHECKSUMS);
             out.putVarint(page.incarnation());
@@ -142,7 +150,7 @@ public final class QueueCopyCodec {
                         new QueueCopyResponse.Compared(
                                 readId(in), readMessageIds(in), readMessageIds(in), in.getRanges()),
                         in);
-            case BATCH ->
+            case BATCH, BATCH_WITH_REQUEUES ->
                 new QueueCopyResponse.Batch(
                         in.getList(QueueCopyCodec::readFragment),
                         in.getRanges(),
@@ -150,7 +158,8 @@ public final class QueueCopyCodec {
                         readId(in),
                         readId(in),
                         new QueueCopyResponse.QueueStatus(
-                                in.getVarint(), in.getVarint(), in.getEnum(QueueMode.values())));
+                                in.getVarint(), in.getVarint(), in.getEnum(QueueMode.values())),
+                        type == BATCH ? List.of() : in.getList(QueueCopyCodec::readRequeued));
             case STORED -> new QueueCopyResponse.Stored();
             case PAGE -> new QueueCopyResponse.Page(in.getList(ReplicaRecordCodec::readCopy), readId(in));
             case CHECKSUMS ->
@@ -193,6 +202,21 @@ public final class QueueCopyCodec {
         });
         out.putRanges(known);
         out.putRanges(removed);
+    }
+
+    /** Writes nothing for an empty list, which has the type that older releases know. */
+    private static void writeRequeued(RecordWriter out, List<QueueEvent.Requeued> events) {
+        if (!events.isEmpty()) {
+            out.putList(events, (writer, event) -> {
+                writer.putRanges(event.ids());
+                writer.putVarint(event.state().count());
+                writer.putVarint(event.state().dueAtMillis());
+            });
+        }
+    }
+
+    private static QueueEvent.Requeued readRequeued(RecordReader in) {
+        return new QueueEvent.Requeued(readMessageIds(in), new RequeueState(in.getVarint(), in.getVarint()));
     }
 
     private static MessageFragment readFragment(RecordReader in) {

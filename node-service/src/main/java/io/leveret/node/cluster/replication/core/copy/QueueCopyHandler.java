@@ -79,7 +79,7 @@ public final class QueueCopyHandler {
         } else if (request instanceof QueueCopyRequest.Compare compare) {
             callback.accept(handleCompare(compare, now));
         } else if (request instanceof QueueCopyRequest.Pull pull) {
-            handlePull(findSource(pull.session(), now), budget, callback);
+            handlePull(pull, findSource(pull.session(), now), budget, callback);
         } else if (request instanceof QueueCopyRequest.Put put) {
             handlePut(put, now, callback);
         } else {
@@ -117,7 +117,11 @@ public final class QueueCopyHandler {
         return source;
     }
 
-    private void handlePull(@Nullable QueueCopySource source, AtomicLong budget, Consumer<QueueCopyResponse> callback) {
+    private void handlePull(
+            QueueCopyRequest.Pull pull,
+            @Nullable QueueCopySource source,
+            AtomicLong budget,
+            Consumer<QueueCopyResponse> callback) {
         if (source == null) {
             callback.accept(new QueueCopyResponse.SessionEnded());
             return;
@@ -132,6 +136,9 @@ public final class QueueCopyHandler {
                             ? new QueueCopyResponse.SessionEnded()
                             : source.buildBatch(copies, isQuiescent ? mode.get() : QueueMode.SERVING));
         };
+        if (pull.wantsRequeues()) {
+            source.reserveRequeues(budget);
+        }
         List<LiveMessage> messages = source.selectMessages(budget);
         if (messages.isEmpty()) {
             respond.accept(List.of());

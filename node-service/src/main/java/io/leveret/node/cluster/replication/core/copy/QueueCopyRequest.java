@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.core.copy;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 
 /**
@@ -15,14 +16,27 @@ public sealed interface QueueCopyRequest {
     /** Sends the ids of the passive queue's messages to the active cluster for comparison. */
     record Compare(long session, QueueCopyResponse.LiveIds liveIds) implements QueueCopyRequest {}
 
-    /** Requests the messages that the passive queue lacks, and the ids removed since the last pull. */
-    record Pull(long session) implements QueueCopyRequest {}
+    /**
+     * Requests the messages that the passive queue lacks, and the ids removed since the last pull.
+     *
+     * @param wantsRequeues whether to include delivery counts and due times, which both clusters must support
+     */
+    record Pull(long session, boolean wantsRequeues) implements QueueCopyRequest {
+        public Pull(long session) {
+            this(session, false);
+        }
+    }
 
     /**
      * Applies changes to the passive queue, and completes when they are on disk on all in-sync replicas. {@code known}
      * has the ids that the active queue holds or has settled, so that a failback can recognise settled messages.
      */
-    record Put(long session, List<MessageFragment> fragments, IdRangeSet known, IdRangeSet removed)
+    record Put(
+            long session,
+            List<MessageFragment> fragments,
+            IdRangeSet known,
+            IdRangeSet removed,
+            List<QueueEvent.Requeued> requeued)
             implements QueueCopyRequest {}
 
     /** Reads the oldest of the given messages from the passive queue, to save them to the set-aside store. */

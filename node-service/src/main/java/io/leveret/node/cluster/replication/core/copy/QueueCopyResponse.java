@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.core.copy;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.List;
 
@@ -31,6 +32,7 @@ public sealed interface QueueCopyResponse {
      *
      * @param sentUpTo the id up to which every queued message has been sent
      * @param committed the last committed event when the pull arrived
+     * @param requeued the changed delivery counts and due times of sent messages, if the pull wants them
      */
     record Batch(
             List<MessageFragment> fragments,
@@ -38,7 +40,8 @@ public sealed interface QueueCopyResponse {
             IdRangeSet removed,
             MessageId sentUpTo,
             MessageId committed,
-            QueueStatus status)
+            QueueStatus status,
+            List<QueueEvent.Requeued> requeued)
             implements QueueCopyResponse {}
 
     /**

@@ -65,6 +65,7 @@ final class QueueCopySink {
         if (!isInvalid && !newIds.isEmpty()) {
             log.appendEvent(new ReplicaRecord.SettledElsewhere(log.nextId(), newIds));
         }
+        put.requeued().forEach(requeued -> queue.restoreRequeues(requeued.ids(), requeued.state()));
         queue.settle(put.removed());
         isApplying = false;
     }

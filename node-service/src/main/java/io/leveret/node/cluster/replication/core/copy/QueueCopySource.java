@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.BackfillSelector;
 import io.leveret.node.cluster.replication.core.LeaderLog;
 import io.leveret.node.cluster.replication.core.MessageCopy;
@@ -50,6 +51,9 @@ public final class QueueCopySource {
     /** Number of messages in the passive cluster's copy of the queue. */
     private long passiveCount;
 
+    /** Null unless the passive cluster has asked for delivery counts. */
+    private @Nullable RequeueCopySource requeues;
+
     private @Nullable MessageCopy largeMessage;
     private int largeMessageOffset;
 
@@ -92,6 +96,11 @@ public final class QueueCopySource {
                 && merged.copy().id().compareTo(trackedUpTo) <= 0) {
             missingIds.add(merged.copy().id());
         }
+        if (requeues != null
+                && event.event instanceof ReplicaRecord.Queued queued
+                && queued.event() instanceof QueueEvent.Requeued requeued) {
+            requeues.onRequeued(requeued.ids());
+        }
         for (LiveMessage message : event.removed) {
             if (log.corruptIds().contains(message.id())
                     || (largeMessage != null && largeMessage.id().equals(message.id()))) {
@@ -102,6 +111,14 @@ public final class QueueCopySource {
                 isInvalid = removedIds.rangeCount() > MAX_REMOVED_RANGES;
             }
         }
+    }
+
+    /** Includes delivery counts and due times in the next batch. Call before {@link #selectMessages}. */
+    void reserveRequeues(AtomicLong budget) {
+        if (requeues == null) {
+            requeues = new RequeueCopySource(state.queue());
+        }
+        requeues.reserve(budget);
     }
 
     /** Selects the messages to read for a pull request, and deducts their size from the shared byte budget. */
@@ -144,13 +161,16 @@ public final class QueueCopySource {
         missingIds.removeRange(MessageId.ZERO, sentUpTo);
         IdRangeSet removals = removedIds;
         removedIds = new IdRangeSet();
+        List<QueueEvent.Requeued> requeued = requeues == null ? List.of() : requeues.poll(sentUpTo);
+        QueueMode mode = requeues != null && requeues.hasUnsent() ? QueueMode.SERVING : quiescentMode;
         return new QueueCopyResponse.Batch(
                 fragments,
                 known,
                 removals,
                 sentUpTo,
                 trackedUpTo,
-                new QueueCopyResponse.QueueStatus(live.count(), live.count() - passiveCount, quiescentMode));
+                new QueueCopyResponse.QueueStatus(live.count(), live.count() - passiveCount, mode),
+                requeued);
     }
 
     private void addFragment(MessageCopy copy, int offset, List<MessageFragment> fragments, IdRangeSet sentIds) {

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.core.copy;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaDiff;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -112,7 +113,7 @@ final class QueueReplicator {
         lastServedAt = now;
         pendingKnownIds.addAll(compared.known());
         deferRemovals(compared.settled(), !compared.settled().isEmpty(), now, 0);
-        return createPut(List.of(), compared.unknown());
+        return createPut(List.of(), List.of(), compared.unknown());
     }
 
     QueueCopyRequest.Put onPulled(QueueCopyResponse.Batch batch, long now) {
@@ -127,16 +128,17 @@ final class QueueReplicator {
                         || batch.known().size() > batch.fragments().size(),
                 now,
                 now);
-        return createPut(batch.fragments(), new IdRangeSet());
+        return createPut(batch.fragments(), batch.requeued(), new IdRangeSet());
     }
 
-    private QueueCopyRequest.Put createPut(List<MessageFragment> fragments, IdRangeSet removed) {
+    private QueueCopyRequest.Put createPut(
+            List<MessageFragment> fragments, List<QueueEvent.Requeued> requeued, IdRangeSet removed) {
         IdRangeSet knownIds = new IdRangeSet();
         if (!fragments.isEmpty() || !removed.isEmpty() || pendingKnownIds.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
             knownIds = pendingKnownIds;
             pendingKnownIds = new IdRangeSet();
         }
-        return new QueueCopyRequest.Put(session, fragments, knownIds, removed);
+        return new QueueCopyRequest.Put(session, fragments, knownIds, removed, requeued);
     }
 
     private void deferRemovals(IdRangeSet ids, boolean hasRemovals, long now, long coversUntil) {
@@ -168,7 +170,7 @@ final class QueueReplicator {
             removedUntil = Math.max(removedUntil, removalsSentUntil);
             return null;
         }
-        return createPut(List.of(), ids);
+        return createPut(List.of(), List.of(), ids);
     }
 
     /** Handles the passive queue's response to the last update. Returns the number of messages that were added. */

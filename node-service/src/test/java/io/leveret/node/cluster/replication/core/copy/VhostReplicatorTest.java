@@ -71,7 +71,13 @@ class VhostReplicatorTest {
 
     private static QueueCopyResponse batch(List<MessageFragment> parts, IdRangeSet removed) {
         return new QueueCopyResponse.Batch(
-                parts, new IdRangeSet(), removed, ID, ID, new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING));
+                parts,
+                new IdRangeSet(),
+                removed,
+                ID,
+                ID,
+                new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING),
+                List.of());
     }
 
     private static QueueCopyResponse oneMessage() {
@@ -126,7 +132,7 @@ class VhostReplicatorTest {
         news.put(
                 "target",
                 new QueueCopyResponse.Batch(
-                        List.of(), new IdRangeSet(), new IdRangeSet(), MessageId.ZERO, ID, queueStatus));
+                        List.of(), new IdRangeSet(), new IdRangeSet(), MessageId.ZERO, ID, queueStatus, List.of()));
         rounds(1);
         assertThat(copy.syncedUntilMillis()).isZero();
 
@@ -141,7 +147,8 @@ class VhostReplicatorTest {
         QueueCopyResponse.QueueStatus queueStatus = new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING);
         news.put(
                 "source",
-                new QueueCopyResponse.Batch(List.of(), IdRangeSet.of(ID), new IdRangeSet(), ID, ID, queueStatus));
+                new QueueCopyResponse.Batch(
+                        List.of(), IdRangeSet.of(ID), new IdRangeSet(), ID, ID, queueStatus, List.of()));
 
         rounds(1);
 
@@ -182,7 +189,8 @@ class VhostReplicatorTest {
         QueueCopyResponse.QueueStatus queueStatus = new QueueCopyResponse.QueueStatus(1, 1, QueueMode.SERVING);
         news.put(
                 "target",
-                new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), ID, next, queueStatus));
+                new QueueCopyResponse.Batch(
+                        List.of(), new IdRangeSet(), new IdRangeSet(), ID, next, queueStatus, List.of()));
 
         copy.runRound(++now, true);
 
