@@ -241,6 +241,33 @@ class BrokenLineTest {
                     "",
                     67));
 
+    /** Lines of delayed retry and pauses. */
+    private static final List<Line> RETRY_LINES = List.of(
+            new Line(
+                    "a new leader ignores the due times",
+                    "broker/queue/core/RetryScheduler.java",
+                    "live.isRetrying(epoch, index) || mustWait(requeues)",
+                    "live.isRetrying(epoch, index)",
+                    8),
+            new Line(
+                    "requeues are not replicated",
+                    "broker/queue/core/QueueState.java",
+                    "auxiliary.requeueCounts.set(requeued.ids(), requeued.state());",
+                    "",
+                    17),
+            new Line(
+                    "a claim does not repeat requeues",
+                    "broker/queue/core/ClaimHandler.java",
+                    "settlements.repeat(requeue, purpose)",
+                    "{}",
+                    2),
+            new Line(
+                    "a paused queue delivers",
+                    "broker/queue/core/DeliveryLoop.java",
+                    "isClosed || pause.isActive() ||",
+                    "isClosed ||",
+                    2));
+
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
     private static final List<Line> JOURNAL_LINES = List.of(
             new Line(
@@ -349,6 +376,11 @@ class BrokenLineTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> theSimulationWithRetriesNotices() {
+        return RETRY_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofRetries")));
+    }
+
+    @TestFactory
     Stream<DynamicTest> theSimulationWithARealJournalNotices() {
         return JOURNAL_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofJournal")));
     }
@@ -388,6 +420,7 @@ class BrokenLineTest {
         return switch (simulation) {
             case "ofCluster" -> SeedRun.ofCluster(seed);
             case "ofDuplicates" -> SeedRun.ofDuplicates(seed);
+            case "ofRetries" -> SeedRun.ofRetries(seed);
             case "ofJournal" -> SeedRun.ofJournal(seed);
             case "ofPair" -> SeedRun.ofPair(seed);
             default -> SeedRun.ofSites(seed);

@@ -3,6 +3,7 @@ package io.leveret.node.simulation;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.simulation.SimulatedCluster.Role;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,21 +32,26 @@ class ClusterSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"NONE", "ACCIDENTS"})
     void invariantsHoldWithClaimsAndDeduplication(Role role) {
-        runAll(role, true);
+        runAll(role, SimulatedCluster::withDuplicates);
+    }
+
+    @Test
+    void invariantsHoldWithRetriesAndPauses() {
+        runAll(Role.NONE, SimulatedCluster::withRetries);
     }
 
     private static void runAll(Role role) {
-        runAll(role, false);
+        runAll(role, (cluster, seed) -> cluster);
     }
 
-    private static void runAll(Role role, boolean hasDuplicates) {
+    private static void runAll(Role role, BiFunction<SimulatedCluster, Long, SimulatedCluster> features) {
         long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
             Coverage one = SEEDS.run(seed, each -> {
                 SimulatedCluster cluster =
                         new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role).withEvictions(each);
-                return (hasDuplicates ? cluster.withDuplicates(each) : cluster).run();
+                return features.apply(cluster, each).run();
             });
             all.add(one);
         }

@@ -26,6 +26,9 @@ final class Coverage {
     int merges;
     int deduplicated;
     int claimed;
+    int retried;
+    int retriedByNextLeader;
+    int exhausted;
     int late;
     int evictions;
     int takeOvers;
@@ -67,6 +70,9 @@ final class Coverage {
         merges += other.merges;
         deduplicated += other.deduplicated;
         claimed += other.claimed;
+        retried += other.retried;
+        retriedByNextLeader += other.retriedByNextLeader;
+        exhausted += other.exhausted;
         late += other.late;
         evictions += other.evictions;
         takeOvers += other.takeOvers;
@@ -89,6 +95,8 @@ final class Coverage {
                 + ", checkpoints "
                 + checkpoints + ", deletes "
                 + deletes + ", deduplicated " + deduplicated + ", claimed " + claimed + ", merged " + merges
+                + ", retried " + retried + " (" + retriedByNextLeader + " by a later leader), over the limit "
+                + exhausted
                 + ", shrinks asked " + late + ", evictions " + evictions
                 + ", takeovers " + takeOvers + ", purged " + purged
                 + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins

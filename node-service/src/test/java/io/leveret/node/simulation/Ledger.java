@@ -240,7 +240,7 @@ final class Ledger {
                     drop(id, event);
                 });
             case DUPLICATE -> forEach(settled.ids(), duplicates::add);
-            case OVERFLOW, EXPIRED -> forEach(settled.ids(), id -> drop(id, event));
+            case OVERFLOW, EXPIRED, DELIVERY_LIMIT -> forEach(settled.ids(), id -> drop(id, event));
             default -> {}
         }
         if (settled.reason() == QueueEvent.Reason.EXPIRED) {

@@ -84,12 +84,21 @@ final class Limits {
                 }
             }
         } else if (event.reason() == QueueEvent.Reason.OVERFLOW) {
-            long left = leader.state.queue().live().readyCount();
+            long left = queuedCount(leader);
             if (left != leader.node.cluster.queueSettings.maxLength()) {
                 throw new Violation(left + " ready messages are left when " + event + " was over the limit");
             }
-            held(leader, event.ids()).forEach(each -> checkTurn(leader, each));
+            // A retrying message has no place among the priorities, and is dropped by its age.
+            held(leader, event.ids()).stream()
+                    .filter(each -> !hasPriorities
+                            || leader.state.queue().requeues(each.id()).count() == 0)
+                    .forEach(each -> checkTurn(leader, each));
         }
+    }
+
+    private static long queuedCount(SimulatedReplica leader) {
+        LiveMessages live = leader.state.queue().live();
+        return live.readyCount() + live.retryingCount();
     }
 
     private static List<LiveMessage> held(SimulatedReplica leader, IdRangeSet ids) {
@@ -131,7 +140,7 @@ final class Limits {
     /** When nothing is in flight, nothing is left that should have gone. */
     void atRest(SimulatedReplica leader) {
         QueueSettings wanted = leader.node.cluster.queueSettings;
-        long ready = leader.state.queue().live().readyCount();
+        long ready = queuedCount(leader);
         if (wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && ready > wanted.maxLength()) {
             throw new Violation(ready + " ready messages, allowed are " + wanted.maxLength());
         }

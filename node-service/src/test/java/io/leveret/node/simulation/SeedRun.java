@@ -21,6 +21,13 @@ public final class SeedRun {
                 .run());
     }
 
+    /** Runs {@link SimulatedCluster} with delayed retry and pauses. @return what failed, or null */
+    public static @Nullable String ofRetries(long seed) {
+        return failure(() -> new SimulatedCluster(seed, new Seams(List.of()), false)
+                .withRetries(seed)
+                .run());
+    }
+
     /** Runs {@link SimulatedNeighbours}. @return what failed, or null */
     public static @Nullable String ofJournal(long seed) {
         return failure(() -> new SimulatedNeighbours(seed, false).run());

@@ -50,6 +50,9 @@ final class SimulatedClient {
     /** The messages that the client has acked, which each claim repeats. */
     private IdRangeSet ackedIds = new IdRangeSet();
 
+    /** The last counted requeue of each message, which each claim repeats. */
+    private final Map<MessageId, Claim.Requeue> requeues = new LinkedHashMap<>();
+
     /** A channel that publishes, with its origin for the current incarnation of the queue. */
     private final class Channel implements OriginOutput {
         final ChannelKey key;
@@ -185,6 +188,7 @@ final class SimulatedClient {
         if (now != incarnation) {
             incarnation = now;
             ackedIds = new IdRangeSet();
+            requeues.clear();
             isSubscribed = false;
             unsettled.clear();
             orphans.clear();
@@ -301,7 +305,7 @@ final class SimulatedClient {
                 case 2 -> Subscription.Settlement.REJECT;
                 default -> Subscription.Settlement.ACK;
             };
-            settle(to, verdict);
+            settle(to, node.cluster.retries == null ? verdict : node.cluster.retries.vary(verdict));
         }
     }
 
@@ -335,7 +339,7 @@ final class SimulatedClient {
         UnsettledDeliveries held = new UnsettledDeliveries();
         unsettled.forEach(
                 (number, each) -> held.add(number, each.id().epoch(), each.id().index()));
-        return new Claim(delivered, false, held, ackedIds.copy(), new IdRangeSet(), List.of());
+        return new Claim(delivered, false, held, ackedIds.copy(), new IdRangeSet(), List.copyOf(requeues.values()));
     }
 
     boolean isSubscribed() {
@@ -379,6 +383,8 @@ final class SimulatedClient {
             SimulatedConsumer.Deliver removed = unsettled.remove(settled + 1);
             if (removed != null && verdict == Subscription.Settlement.ACK) {
                 ackedIds.add(removed.id());
+            } else if (removed != null && verdict.isRequeue() && removed.requeueCount() >= 0) {
+                requeues.put(removed.id(), new Claim.Requeue(removed.id(), removed.requeueCount() + 1, verdict));
             }
         }
     }

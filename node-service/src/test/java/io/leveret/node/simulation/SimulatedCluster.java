@@ -40,6 +40,7 @@ final class SimulatedCluster {
 
     private static final int STEPS = 800;
     private static final int REST_STEPS = 30_000;
+    private static final double LONG_RUN_FAULT_FACTOR = .4;
     static final long STEP_NANOS = 1_000_000;
 
     /** An encoded message between nodes. */
@@ -79,7 +80,7 @@ final class SimulatedCluster {
     final DiskAccidents accidents = new DiskAccidents(this);
     final Faults faults = new Faults(this);
     final MemberChecks checks = new MemberChecks(this);
-    final QueueSettings queueSettings;
+    QueueSettings queueSettings;
     final Limits limits;
     final boolean isDurable;
     final double transientPart;
@@ -90,7 +91,7 @@ final class SimulatedCluster {
     final boolean hasCorruption;
     private final boolean isSlowDisk;
     private int inSyncMin;
-    private final double faultRate;
+    private double faultRate;
     private final double metadataRate;
     private final long mirrorDeadline;
     /** Whether faults come just after the in-sync set or the leader has changed. */
@@ -135,6 +136,9 @@ final class SimulatedCluster {
 
     @Nullable
     SimulatedDuplicates duplicates;
+
+    @Nullable
+    SimulatedRetries retries;
     /** Whether its clients rest, because the vhost is passive. */
     boolean isPassive;
     /**
@@ -184,7 +188,8 @@ final class SimulatedCluster {
         inSyncMin = random.nextInt(6) == 0 ? 2 : 1;
         random.nextInt(); // Unused. RuleMutationTest knows seeds that depend on the number of random draws.
         isAutomatic = random.nextInt(3) != 0;
-        faultRate = List.of(.01, .025, .05).get(random.nextInt(3)) * (hasPlannedMoves || length() > 1 ? .4 : 1);
+        faultRate = List.of(.01, .025, .05).get(random.nextInt(3))
+                * (hasPlannedMoves || length() > 1 ? LONG_RUN_FAULT_FACTOR : 1);
         metadataRate = random.nextInt(3) == 0 ? .02 : .1;
         isVicious = random.nextInt(3) == 0;
         mirrorDeadline = STEP_NANOS * (random.nextInt(3) == 0 || isVicious ? 500 : 60);
@@ -207,7 +212,16 @@ final class SimulatedCluster {
 
     /** Consumers claim their messages from the next leader, and the queue may deduplicate. */
     SimulatedCluster withDuplicates(long seed) {
-        duplicates = new SimulatedDuplicates(new Random(seed * 0x9E3779B97F4A7C15L + 8));
+        duplicates = new SimulatedDuplicates(new Random(seed * 0x9E3779B97F4A7C15L + 8), false);
+        return this;
+    }
+
+    /** The queue delays retries, which implies claims, and an operator may pause it. */
+    SimulatedCluster withRetries(long seed) {
+        duplicates = new SimulatedDuplicates(new Random(seed * 0x9E3779B97F4A7C15L + 8), true);
+        retries = new SimulatedRetries(this, new Random(seed * 0x9E3779B97F4A7C15L + 9));
+        queueSettings = retries.addTo(queueSettings);
+        faultRate *= hasPlannedMoves ? 1 : LONG_RUN_FAULT_FACTOR;
         return this;
     }
 
@@ -295,9 +309,9 @@ final class SimulatedCluster {
         return coverage();
     }
 
-    /** Changes of members and disks take longer, and a slow link then has more to carry at the end. */
+    /** Changes of members and disks, and retries, take longer, and a slow link then has more to carry at the end. */
     private int length() {
-        return role == Role.CHANGING || role == Role.ACCIDENTS ? 3 : 1;
+        return role == Role.CHANGING || role == Role.ACCIDENTS || retries != null ? 3 : 1;
     }
 
     Coverage coverage() {
@@ -439,6 +453,12 @@ final class SimulatedCluster {
         limits.letTimePass(node);
         if (duplicates != null) {
             duplicates.letTimePass(node);
+        }
+        if (retries != null) {
+            retries.operate(node, isResting);
+            if (!isResting && retries.isConsuming()) {
+                node.inBatch(() -> node.client().consume(now));
+            }
         }
         if (random.nextBoolean() && !node.isCutOff && node.applied < metadata.last()) {
             node.applyNext();

@@ -34,7 +34,14 @@ final class SimulatedConsumer {
     record Close(long incarnation) {}
 
     /** Sent by the leader to the client. */
-    record Deliver(long incarnation, long epoch, long session, long number, MessageId id, PublishId publishId) {}
+    record Deliver(
+            long incarnation,
+            long epoch,
+            long session,
+            long number,
+            MessageId id,
+            PublishId publishId,
+            long requeueCount) {}
 
     /** Sent by the leader to the client: it has no such session. */
     record Ended(long session) {}
@@ -49,6 +56,7 @@ final class SimulatedConsumer {
         LeaderSubscription subscription;
 
         private MessageId identified = MessageId.ZERO;
+        private long requeueCount;
 
         AtLeader(SimulatedReplica replica, int client, Subscribe subscribe) {
             this.replica = replica;
@@ -58,12 +66,19 @@ final class SimulatedConsumer {
 
         void begin() {
             long ready = replica.queue.readyCount();
+            SimulatedRetries retries = replica.node.cluster.retries;
+            if (retries != null) {
+                retries.onClaiming(replica, subscribe.claim());
+            }
             subscription = replica.queue.subscribe(
                     this,
                     new SubscriptionOptions(
                             "c" + client, "t", subscribe.isNoAck(), false, subscribe.prefetch(), false, Map.of()),
                     subscribe.claim());
             replica.node.cluster.coverage.claimed += (int) (ready - replica.queue.readyCount());
+            if (retries != null) {
+                retries.onClaimed(replica, subscribe.claim());
+            }
         }
 
         int client() {
@@ -90,8 +105,9 @@ final class SimulatedConsumer {
         }
 
         @Override
-        public void onMessageId(long number, long epoch, long index, long requeueCount) {
+        public void onMessageId(long number, long epoch, long index, long count) {
             identified = new MessageId(epoch, index);
+            requeueCount = count;
         }
 
         @Override
@@ -110,6 +126,10 @@ final class SimulatedConsumer {
                 replica.node.cluster.coverage.inheritedAsNew++;
             }
             checkContent(message);
+            if (replica.node.cluster.retries != null) {
+                replica.node.cluster.retries.onDelivering(
+                        replica, subscribe.epoch(), identified, requeueCount, message.isPersistent());
+            }
             replica.node.cluster.limits.delivering(replica, identified, message);
             replica.node.cluster.ledger(subscribe.incarnation()).delivered(subscribe.epoch(), message, isRedelivered);
             replica.node.tell(
@@ -120,7 +140,8 @@ final class SimulatedConsumer {
                             subscribe.session(),
                             number,
                             identified,
-                            message.publishId()));
+                            message.publishId(),
+                            requeueCount));
         }
 
         private void checkContent(Message message) {

@@ -36,9 +36,9 @@ final class SimulatedDuplicates {
     private final Map<Object, List<MessageId>> idsByKey = new HashMap<>();
     private int lastKey;
 
-    SimulatedDuplicates(Random random) {
+    SimulatedDuplicates(Random random, boolean alwaysClaims) {
         this.random = random;
-        Claims claims = random.nextInt(3) == 0 ? Claims.AFTER_MOVES : Claims.ALWAYS;
+        Claims claims = random.nextInt(3) == 0 && !alwaysClaims ? Claims.AFTER_MOVES : Claims.ALWAYS;
         settings = new DuplicateSettings(
                 claims,
                 switch (random.nextInt(6)) {

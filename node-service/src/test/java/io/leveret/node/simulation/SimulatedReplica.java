@@ -143,6 +143,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                         this),
                 node.cluster.queueSettings);
         served = new LeaderDriver(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
+        if (node.cluster.retries != null) {
+            node.cluster.retries.onLeading(this);
+        }
         served.start(false, duplicates == null ? DuplicateSettings.NONE : duplicates.settings);
         isAwaitingClaims = queue.beginClaimWait();
         if (isAwaitingClaims) {
@@ -187,11 +190,17 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     private MessageId append(LeaderCore core, QueueEvent event) {
         if (event instanceof QueueEvent.Settled settled) {
             node.cluster.limits.settling(this, settled);
+            if (node.cluster.retries != null) {
+                node.cluster.retries.onSettling(this, settled);
+            }
         }
         MessageId id = core.append(event);
         node.cluster.trace(() -> "   " + node.number + " appends " + id + " " + event);
         if (node.cluster.duplicates != null) {
             node.cluster.duplicates.onAppended(this, id, event);
+        }
+        if (node.cluster.retries != null) {
+            node.cluster.retries.onAppended(this, id, event);
         }
         if (event instanceof QueueEvent.Purged purged) {
             node.cluster.ledger(stream.incarnation()).purged(id, purged.ids());
@@ -225,6 +234,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             flushStreams(core);
             node.cluster.ledger(stream.incarnation()).transientDuplicates(Seams.transientDuplicates(state));
             node.cluster.ledger(stream.incarnation()).committed(core.epoch(), state, core.committed(), core.durable());
+            if (node.cluster.retries != null) {
+                node.cluster.retries.onDurable(this, core.epoch(), core.durable());
+            }
         } else if (mirror != null) {
             hello = mirror.lastHelloNumber();
             mirror.flush();

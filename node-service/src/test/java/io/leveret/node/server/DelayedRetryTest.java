@@ -1,0 +1,134 @@
+package io.leveret.node.server;
+
+import static io.leveret.node.server.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.GetResponse;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Delayed retry as clients and operators see it on one node. */
+class DelayedRetryTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static ControlFixture node;
+    private static Connection connection;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        node = new ControlFixture(directory);
+        for (Feature feature : List.of(Feature.CONSUMER_CLAIMS, Feature.DELAYED_RETRY, Feature.QUEUE_BACKUP)) {
+            node.define(FeatureFlags.changeToEnable(feature.flag()));
+        }
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort);
+        connection = factory.newConnection();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        connection.abort();
+        node.close();
+    }
+
+    private static Map<String, Object> retryInAnHour(String type) {
+        return new HashMap<>(Map.of("x-delayed-retry-type", type, "x-delayed-retry-min", 3_600_000));
+    }
+
+    /** Declares a queue with one message, which the returned channel holds under the delivery tag 1. */
+    private static Channel holdMessage(String queue, Map<String, Object> arguments) throws Exception {
+        Channel channel = connection.createChannel();
+        channel.queueDeclare(queue, true, false, false, arguments);
+        channel.basicPublish("", queue, null, new byte[1]);
+        await().until(() -> channel.basicGet(queue, false) != null);
+        return channel;
+    }
+
+    /** Waits until the only message of the queue has been requeued once, and returns its backup. */
+    private static JsonNode awaitRequeue(String queue) {
+        return await().until(
+                        () -> JSON.readTree(node.ask("POST", "/backup/%2F/" + queue + "/read", "{}")
+                                        .body())
+                                .at("/messages/0"),
+                        message -> message.path("requeues").asInt(0) == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reject, failed", "close, failed", "nack, returned", "recover, returned", "timeout, returned"})
+    void eachWayToRequeueHasItsType(String way, String type) throws Exception {
+        Map<String, Object> arguments = retryInAnHour(type);
+        if (way.equals("timeout")) {
+            arguments.put("x-consumer-timeout", 1);
+        }
+        Channel channel = holdMessage(way, arguments);
+        switch (way) {
+            case "reject" -> channel.basicReject(1, true);
+            case "close" -> channel.close();
+            case "nack" -> channel.basicNack(1, false, true);
+            case "recover" -> channel.basicRecover();
+            default -> await().until(() -> !channel.isOpen());
+        }
+
+        assertThat(awaitRequeue(way).has("retry")).isTrue();
+        assertThat(connection.createChannel().basicGet(way, true)).isNull();
+    }
+
+    @Test
+    void aBackupKeepsTheRetryAndItsQueueIsNotEmpty() throws Exception {
+        Channel channel = holdMessage("saved", retryInAnHour("all"));
+        channel.basicReject(1, true);
+        JsonNode saved = awaitRequeue("saved");
+        channel.queueDeclare("restored", true, false, false, retryInAnHour("all"));
+
+        String page = "{\"restore\":1,\"first\":1,\"messages\":[" + saved + "]}";
+        await().untilAsserted(() -> expect(200, node.ask("POST", "/backup/%2F/restored/restore", page)));
+
+        assertThat(awaitRequeue("restored")).isEqualTo(saved);
+        assertThat(channel.basicGet("restored", true)).isNull();
+        assertThatThrownBy(() -> channel.queueDelete("restored", false, true))
+                .isInstanceOf(IOException.class)
+                .cause()
+                .hasMessageContaining("not empty");
+    }
+
+    @Test
+    void invalidArgumentsAreAcceptedAsBeforeAndDelayNothing() throws Exception {
+        Channel channel = holdMessage("invalid", Map.of("x-delayed-retry-type", "all", "x-delayed-retry-min", "soon"));
+        channel.queueDeclare("invalid", true, false, false, Map.of());
+        channel.basicReject(1, true);
+
+        GetResponse again = await().until(() -> channel.basicGet("invalid", true), Objects::nonNull);
+        assertThat(again.getEnvelope().isRedeliver()).isTrue();
+    }
+
+    @Test
+    void aPolicyIsValidatedAndMayHaveAFractionalMultiplier() throws Exception {
+        String policy = "{'pattern':'^policy','definition':{'delayed-retry-type':'all'%s}}".replace('\'', '"');
+        expect(400, "needs delayed-retry-min", node.ask("PUT", "/policies/%2F/p", policy.formatted("")));
+        String keys = ",'delayed-retry-min':3600000,'delayed-retry-multiplier':1.5,'delivery-limit':3";
+        expect(201, node.ask("PUT", "/policies/%2F/p", policy.formatted(keys.replace('\'', '"'))));
+
+        holdMessage("policy", Map.of()).basicNack(1, false, true);
+
+        assertThat(awaitRequeue("policy").has("retry")).isTrue();
+        assertThat(node.get("/policies/%2F/p").body()).contains("\"delayed-retry-multiplier\":1.5");
+    }
+}
