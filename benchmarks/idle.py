@@ -2,7 +2,9 @@
 """Declares 10,000 mirrored queues with five messages each, and prints for each following minute what an idle node costs.
 First it prints what the admin has used since its start.
 
-usage: benchmarks/idle.py PORT
+With "retries", it instead compares nodes that have an empty queue with nodes on which 100,000 messages wait for a retry.
+
+usage: benchmarks/idle.py PORT [retries]
 
 The cluster is as for compare.py. The queues stay, so use one that you will discard.
 """
@@ -16,6 +18,41 @@ from compare import Cluster, Processes
 QUEUES = 10_000
 MESSAGES = 5
 MINUTES = 4
+RETRIES = 100_000
+RETRY_QUEUE = "ha.retries"
+SETTLE_SECONDS = 12
+SAMPLE_SECONDS = 20
+
+
+def cpu_share(cluster: Cluster, seconds: int) -> float:
+    """Of one core, per node."""
+    before = cluster.cpu_seconds()
+    time.sleep(seconds)
+    return (cluster.cpu_seconds() - before) / seconds / len(cluster.pids)
+
+
+def retries(cluster: Cluster) -> None:
+    def sample(label: str) -> None:
+        time.sleep(SETTLE_SECONDS)
+        print(f"{label}: {cpu_share(cluster, SAMPLE_SECONDS):.1%} of a core per node", flush=True)
+
+    with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", cluster.port, heartbeat=0)) as connection:
+        channel = connection.channel()
+        channel.queue_declare(RETRY_QUEUE, durable=True, arguments={"x-delayed-retry-type": "all", "x-delayed-retry-min": 3_600_000})
+        for _ in range(RETRIES):
+            channel.basic_publish("", RETRY_QUEUE, bytes(100), pika.BasicProperties(delivery_mode=2))
+        channel.basic_qos(prefetch_count=1000)
+        for method, _, _ in channel.consume(RETRY_QUEUE):
+            channel.basic_reject(method.delivery_tag)
+            if method.delivery_tag == RETRIES:
+                break
+        # The consumer stays, and would get any message that became ready.
+        channel.queue_declare(RETRY_QUEUE, passive=True)
+        sample(f"{RETRIES:,} waiting retries")
+        purged = channel.queue_purge(RETRY_QUEUE).method.message_count
+        if purged != RETRIES:
+            sys.exit(f"only {purged} messages were waiting")
+        sample("none")
 
 
 def main(cluster: Cluster) -> None:
@@ -30,13 +67,11 @@ def main(cluster: Cluster) -> None:
         for _ in range(MESSAGES):
             channel.basic_publish("amq.fanout", "", bytes(100), pika.BasicProperties(delivery_mode=2), mandatory=True)
     for minute in range(1, MINUTES + 1):
-        before = cluster.cpu_seconds()
-        time.sleep(60)
-        share = (cluster.cpu_seconds() - before) / 60 / len(cluster.pids)
+        share = cpu_share(cluster, 60)
         print(f"minute {minute}: {share:.1%} of a core per node, at most {cluster.resident_mib():.0f} MiB resident", flush=True)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["retries"]):
         sys.exit(__doc__)
-    main(Cluster("Leveret=" + sys.argv[1]))
+    (retries if sys.argv[2:] else main)(Cluster("Leveret=" + sys.argv[1]))
