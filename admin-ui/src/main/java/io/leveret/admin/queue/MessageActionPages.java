@@ -12,6 +12,8 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +32,16 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @Page
 class MessageActionPages {
     private static final String DRY_RUN_MISSING = "The dry run is no longer available. Choose the messages again.";
+    private static final Duration MAX_DRY_RUN_AGE = Duration.ofHours(1);
 
     private final BrokerQueries queries;
     private final MessageBrowser browser;
+    private final Clock clock;
 
-    MessageActionPages(BrokerQueries queries, MessageBrowser browser) {
+    MessageActionPages(BrokerQueries queries, MessageBrowser browser, Clock clock) {
         this.queries = queries;
         this.browser = browser;
+        this.clock = clock;
     }
 
     @PostMapping("/queue/messages")
@@ -126,12 +131,22 @@ class MessageActionPages {
     }
 
     private @Nullable MoveView findDryRun(String vhost, String queue, String id) {
-        return queries.list(QueueMutations.path(vhost, queue).plus("moves"), MoveView.class).stream()
+        List<MoveView> moves = queries.list(QueueMutations.path(vhost, queue).plus("moves"), MoveView.class);
+        return moves.stream()
                 .filter(move -> move.id().equals(id)
                         && move.request().isDryRun()
                         && move.request().isSelective())
+                .filter(dryRun -> dryRun.request().filter() == null || !isOutdated(dryRun, moves))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Whether the messages that a filter matched may have left, so that a confirmation would take others. */
+    private boolean isOutdated(MoveView dryRun, List<MoveView> moves) {
+        return clock.millis() - dryRun.startedAtMillis() > MAX_DRY_RUN_AGE.toMillis()
+                || moves.stream()
+                        .anyMatch(move ->
+                                !move.request().isDryRun() && move.startedAtMillis() >= dryRun.startedAtMillis());
     }
 
     private static String reviewPath(String vhost, String queue, String id) {

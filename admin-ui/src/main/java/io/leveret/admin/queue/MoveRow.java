@@ -20,7 +20,8 @@ public record MoveRow(String vhost, MoveView move) {
     public String title() {
         String destination = Objects.requireNonNullElse(move.request().destination(), "the dead-letter exchange");
         return switch (move.request().action()) {
-            case MoveRequest.REQUEUE -> "Requeue dead letters";
+            case MoveRequest.REQUEUE ->
+                move.request().isSelective() ? "Send back dead letters" : "Requeue dead letters";
             case MoveRequest.DEAD_LETTER -> "Dead-letter to " + destination;
             case MoveRequest.DELETE -> "Delete messages";
             default -> "Move to " + destination;

@@ -43,6 +43,12 @@ class MessageApiTest extends AdminTest {
     }
 
     @Test
+    void aPauseWithAMisspeltEndTimeIsRefused() throws Exception {
+        assertThat(send("PUT", "new/pause", "{\"second\":600}").body()).contains("unknown field");
+        assertThat(NODE.changes()).isEmpty();
+    }
+
+    @Test
     void aDownloadJoinsItsPartsAndIsNeverRendered() throws Exception {
         NODE.shows("/queues/%2F/new/messages/1-1-1/body?offset=0", part(13, "<script>"));
         NODE.shows("/queues/%2F/new/messages/1-1-1/body?offset=8", part(13, "x()</"));

@@ -143,8 +143,9 @@ class MessagePagesTest extends AdminTest {
     void onlyACompleteDryRunCanBeConfirmedAndItLimitsTheCount() throws Exception {
         MoveRequest dryRun = new MoveRequest(
                 MoveRequest.DELETE, null, null, null, MessageFilter.of(Map.of("text", "a")), null, true);
+        long now = System.currentTimeMillis();
         Function<String, MoveView> view = state ->
-                new MoveView("d1", "rabbit1@localhost", dryRun, 0, state, null, 900, 12, Map.of(), Map.of(), 400L);
+                new MoveView("d1", "rabbit1@localhost", dryRun, now, state, null, 900, 12, Map.of(), Map.of(), 400L);
         NODE.on("POST " + QUEUE + "/extended-moves", request -> FakeNode.json(201, view.apply(MoveView.RUNNING)));
         String form = "in=%2F&name=plain&move=d1&rate=5";
 
@@ -161,6 +162,13 @@ class MessagePagesTest extends AdminTest {
                 .extracting(FakeNode.Received::body)
                 .asString()
                 .contains("\"count\":12", "\"rate\":5", "\"text\":\"a\"", "\"dry_run\":false");
+
+        MoveRequest requeue = new MoveRequest(MoveRequest.REQUEUE, null, null);
+        MoveView later = new MoveView(
+                "m2", "rabbit1@localhost", requeue, now + 1, MoveView.DONE, null, 12, 12, Map.of(), Map.of());
+        NODE.shows(QUEUE + "/moves", List.of(later, view.apply(MoveView.DONE)));
+        browser.post("/queue/messages/review", form);
+        assertThat(NODE.changes()).as("after the counted messages have left").hasSize(1);
     }
 
     @ParameterizedTest

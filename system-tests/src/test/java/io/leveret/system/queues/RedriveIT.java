@@ -105,7 +105,9 @@ class RedriveIT {
         assertThat(cluster.get(PATH + "/messages?text=sesame").path("matched").asInt(-1))
                 .isZero();
         start("{'action':'delete','filter':{'text':'sesame'}}");
-        await().until(() -> cluster.get("/api/timeline?last=100").toString(), json -> json.contains("delete messages"));
+        await().until(
+                        () -> cluster.get("/api/timeline?last=100").toString(),
+                        json -> json.indexOf("delete messages") < json.lastIndexOf("delete messages"));
         assertThat(cluster.get("/api/timeline?last=100").toString()).doesNotContain("sesame");
         try (var files = Files.list(cluster.directory())) {
             assertThat(files.filter(log -> log.toString().endsWith(".log")))

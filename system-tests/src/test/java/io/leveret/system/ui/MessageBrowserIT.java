@@ -125,7 +125,7 @@ class MessageBrowserIT {
                 cluster.get("/api/queues/%2F/jobs").path("messages_delayed").asLong(0) == 1);
 
         operator.opens("/queues/%2F/jobs");
-        operator.unfolds("Hold deliveries");
+        operator.unfolds("Hold (pause) deliveries");
         operator.enters("Duration", "2 hours");
         operator.clicks("Put on hold");
         operator.reads("main", "Deliveries are on hold", "Deliveries resume in", "retrying, due in", "message age");

@@ -162,7 +162,9 @@ final class MessageMove {
     }
 
     private void onBatchFetched(List<Delivery> batch) {
-        if (isCancelled || moveSource.isLeaderGone()) {
+        if (isCancelled && !batch.isEmpty()) {
+            finish(MoveView.CANCELLED, null);
+        } else if (isCancelled || moveSource.isLeaderGone()) {
             startNextBatch();
         } else if (!batch.isEmpty()) {
             whenDone(sender.send(batch), this::onBatchSent);
