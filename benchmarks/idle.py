@@ -14,13 +14,14 @@ import time
 import pika
 
 from compare import Cluster, Processes
+from cost import cpu_nanos
 
 QUEUES = 10_000
 MESSAGES = 5
 MINUTES = 4
 RETRIES = 100_000
 RETRY_QUEUE = "ha.retries"
-SETTLE_SECONDS = 12
+SETTLE_SECONDS = 60
 SAMPLE_SECONDS = 20
 
 
@@ -34,7 +35,11 @@ def cpu_share(cluster: Cluster, seconds: int) -> float:
 def retries(cluster: Cluster) -> None:
     def sample(label: str) -> None:
         time.sleep(SETTLE_SECONDS)
-        print(f"{label}: {cpu_share(cluster, SAMPLE_SECONDS):.1%} of a core per node", flush=True)
+        # Counts only the threads that retries could keep busy. The JIT compiler is still working off the load.
+        before = cpu_nanos(cluster)
+        time.sleep(SAMPLE_SECONDS)
+        share = (cpu_nanos(cluster) - before) / 1e9 / SAMPLE_SECONDS / len(cluster.pids)
+        print(f"{label}: {share:.2%} of a core per node", flush=True)
 
     with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", cluster.port, heartbeat=0)) as connection:
         channel = connection.channel()
