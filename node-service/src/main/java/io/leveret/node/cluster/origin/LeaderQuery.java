@@ -61,8 +61,9 @@ sealed interface LeaderQuery<T> {
 
         @Override
         public ByteBuffer encodeResponse(QueueCounts response) {
+            // Release 1.1.0 ignores the last field, and must not take a queue with retrying messages for empty.
             ByteBuffer out = ByteBuffer.allocate(28)
-                    .putLong(response.ready())
+                    .putLong(response.ready() + response.retrying())
                     .putLong(response.unacked())
                     .putInt(response.consumers());
             return (response.retrying() == 0 ? out : out.putLong(response.retrying())).flip();
@@ -70,7 +71,11 @@ sealed interface LeaderQuery<T> {
 
         @Override
         public QueueCounts decodeResponse(ByteBuffer in) {
-            return new QueueCounts(in.getLong(), in.getLong(), in.getInt(), in.hasRemaining() ? in.getLong() : 0);
+            long waiting = in.getLong();
+            long unacked = in.getLong();
+            int consumers = in.getInt();
+            long retrying = in.hasRemaining() ? in.getLong() : 0;
+            return new QueueCounts(waiting - retrying, unacked, consumers, retrying);
         }
     }
 

@@ -87,6 +87,9 @@ class RemoteFrameTest {
     @Test
     void answersAreDecodedAsTheyWereEncoded() {
         QueueCounts counts = new QueueCounts(5, 6, 7, 8);
+        assertThat(new LeaderQuery.Counts().encodeResponse(counts).getLong())
+                .as("the ready count that release 1.1.0 reads")
+                .isEqualTo(13);
         assertThat(new LeaderQuery.Counts().decodeResponse(new LeaderQuery.Counts().encodeResponse(counts)))
                 .isEqualTo(counts);
         QueueStatistics statistics = new QueueStatistics(

@@ -29,9 +29,14 @@ record PolicyImpact(
         return messages > 0
                 && (expiresSooner()
                         || newSettings.messageTtlMillis() < oldSettings.messageTtlMillis()
-                        || newSettings.deliveryLimit() < oldSettings.deliveryLimit()
+                        || deliveryLimit(newSettings) < deliveryLimit(oldSettings)
                         || newSettings.maxLength() < Math.min(oldSettings.maxLength(), messages)
                         || newSettings.maxLengthBytes() < Math.min(oldSettings.maxLengthBytes(), bytes));
+    }
+
+    private static long deliveryLimit(QueueSettings settings) {
+        long limit = settings.deliveryLimit();
+        return limit == QueueSettings.NOT_COUNTED ? QueueSettings.UNLIMITED : limit;
     }
 
     /** Whether a full queue would now drop confirmed messages instead of refusing new ones. */
