@@ -1,9 +1,12 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueSample;
 import io.leveret.model.control.QueueValues;
+import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.Named;
 import io.leveret.model.view.QueueView;
 import java.time.Clock;
@@ -11,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -63,9 +67,34 @@ public class QueueList implements ClusterCache {
         return queries.list(BASE_PATH.plus("groups"), QueueGroup.class);
     }
 
-    /** Fetches one metric for all queues. */
+    /** Fetches one metric for all queues. There are no values if the node is too old to know the metric. */
     public QueueValues values(QueueMeasure measure) {
-        return queries.get(BASE_PATH.plus("values", measure.word()), QueueValues.class);
+        return queries.find(BASE_PATH.plus("values", measure.word()), QueueValues.class)
+                .orElseGet(() -> new QueueValues(Map.of(), Set.of()));
+    }
+
+    /** Fetches the worst of the diagnosed queues. If the node is too old to list them, all nodes count as unknown. */
+    public DiagnosisList diagnoses(DiagnosisQuery query) {
+        try {
+            return queries.query(BASE_PATH.plus("diagnoses"), query, DiagnosisList.class);
+        } catch (BrokerRefusedException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+            return DiagnosisList.unknown(groups().stream()
+                    .map(group -> group.example().leader())
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .sorted()
+                    .toList());
+        }
+    }
+
+    /** Fetches the current chart values of the busiest queues. There are none if the node is too old to list them. */
+    public List<QueueSample> samples() {
+        return queries.find(BASE_PATH.plus("samples"), QueueSample[].class)
+                .map(List::of)
+                .orElse(List.of());
     }
 
     /** Fetches the given queues with their statistics, in the same order. Deleted queues are omitted. */

@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.history.StatisticsSampler;
+import io.leveret.admin.web.chart.QueueChartHistory;
 import org.springframework.stereotype.Component;
 
 /** Drains and revives nodes and resets statistics, for the API and the management UI. */
@@ -12,10 +13,12 @@ import org.springframework.stereotype.Component;
 class NodeActions {
     private final BrokerCommands commands;
     private final StatisticsSampler sampler;
+    private final QueueChartHistory queueCharts;
 
-    NodeActions(BrokerCommands commands, StatisticsSampler sampler) {
+    NodeActions(BrokerCommands commands, StatisticsSampler sampler, QueueChartHistory queueCharts) {
         this.commands = commands;
         this.sampler = sampler;
+        this.queueCharts = queueCharts;
     }
 
     static ControlPath maintenancePath(String node) {
@@ -41,6 +44,7 @@ class NodeActions {
         CommandResponse result =
                 commands.apply(Mutation.action("reset", subject, "DELETE", ControlPath.of("reset"), null));
         sampler.deleteAll();
+        queueCharts.clear();
         return result;
     }
 

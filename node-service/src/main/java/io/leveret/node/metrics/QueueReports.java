@@ -90,7 +90,9 @@ final class QueueReports {
                 queue.retries().count(),
                 queue.retries().nextDueMillis(),
                 queue.retries().lastDueMillis(),
-                oldestMillis == null ? null : Math.max(0, clock.currentTimeMillis() - oldestMillis) / 1_000);
+                oldestMillis == null ? null : Math.max(0, clock.currentTimeMillis() - oldestMillis) / 1_000,
+                null,
+                null);
     }
 
     private MessageStats messageStats(String id, QueueStatistics queue) {

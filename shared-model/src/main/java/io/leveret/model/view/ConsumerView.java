@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param activityStatus {@code up}, {@code single_active}, {@code waiting} or {@code suspected_down}
  * @param timeoutMillis how long a delivery may stay unsettled; 0 for no limit, and absent from nodes before 1.0.0
+ * @param unacked the deliveries that it has not settled; like the following fields, absent if the queue's leader is
+ *     unavailable or runs a release before 1.2.0
+ * @param lastAckSeconds the time since its last ack; absent if it has sent none to the current leader
+ * @param heldSeconds how long it has held messages without settling any; absent if it holds none
+ * @param isStuck true if that is too long, and otherwise absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerView(
@@ -22,10 +27,45 @@ public record ConsumerView(
         @JsonProperty("activity_status") String activityStatus,
         @JsonProperty("prefetch_count") int prefetch,
         Map<String, Object> arguments,
-        @JsonProperty("consumer_timeout") @Nullable Long timeoutMillis) {
+        @JsonProperty("consumer_timeout") @Nullable Long timeoutMillis,
+        @JsonProperty("messages_unacknowledged") @Nullable Long unacked,
+        @JsonProperty("seconds_since_last_ack") @Nullable Long lastAckSeconds,
+        @JsonProperty("seconds_without_ack") @Nullable Long heldSeconds,
+        @JsonProperty("stuck") @Nullable Boolean isStuck) {
+
+    /** Creates a view without the fields that release 1.1.0 lacks. */
+    public ConsumerView(
+            String tag,
+            QueueReference queue,
+            ChannelReference channel,
+            boolean isAckRequired,
+            boolean isExclusive,
+            boolean isActive,
+            String activityStatus,
+            int prefetch,
+            Map<String, Object> arguments,
+            @Nullable Long timeoutMillis) {
+        this(
+                tag,
+                queue,
+                channel,
+                isAckRequired,
+                isExclusive,
+                isActive,
+                activityStatus,
+                prefetch,
+                arguments,
+                timeoutMillis,
+                null,
+                null,
+                null,
+                null);
+    }
 
     public record QueueReference(String name, String vhost) {}
 
+    /** {@code connectionName} has the connection's addresses, and {@code clientName} is the name its client gave it. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ChannelReference(
             String name,
             int number,
@@ -33,5 +73,19 @@ public record ConsumerView(
             String user,
             @JsonProperty("connection_name") String connectionName,
             @JsonProperty("peer_host") String peerHost,
-            @JsonProperty("peer_port") int peerPort) {}
+            @JsonProperty("peer_port") int peerPort,
+            @JsonProperty("user_provided_name") @Nullable String clientName) {
+
+        /** Creates a reference without the field that release 1.1.0 lacks. */
+        public ChannelReference(
+                String name,
+                int number,
+                String node,
+                String user,
+                String connectionName,
+                String peerHost,
+                int peerPort) {
+            this(name, number, node, user, connectionName, peerHost, peerPort, null);
+        }
+    }
 }

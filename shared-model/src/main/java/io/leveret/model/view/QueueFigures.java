@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param deadLettering unacknowledged messages that are being dead-lettered at least once; absent when there are none
  * @param retrying messages that wait for a delayed retry; they count in {@code messages}, but are not ready or unacked
  * @param oldestAgeSeconds the time since the queue accepted its oldest message; absent if it is empty or that is unknown
+ * @param diagnosis absent if the leader sees no problem, or runs a release before 1.2.0
+ * @param leaderSinceMillis when the current leader took over, in epoch time; absent if it is the queue's first
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueFigures(
@@ -50,7 +52,10 @@ public record QueueFigures(
         @JsonProperty("last_delayed_at") @Nullable Long lastRetryAtMillis,
 
         @JsonProperty("oldest_message_age_seconds") @Nullable
-        Long oldestAgeSeconds) {
+        Long oldestAgeSeconds,
+
+        @Nullable Diagnosis diagnosis,
+        @JsonProperty("leader_since") @Nullable Long leaderSinceMillis) {
     /** Creates a view without the fields that release 1.1.0 lacks. */
     public QueueFigures(
             @Nullable Long messages,
@@ -98,6 +103,8 @@ public record QueueFigures(
                 consumerUtilisation,
                 consumerCapacity,
                 memory,
+                null,
+                null,
                 null,
                 null,
                 null,

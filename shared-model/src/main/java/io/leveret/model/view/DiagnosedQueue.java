@@ -1,0 +1,26 @@
+package io.leveret.model.view;
+
+import java.util.Comparator;
+
+/** A queue with its diagnosis. */
+public record DiagnosedQueue(String vhost, String name, long messages, Diagnosis diagnosis) implements Named {
+    public static final Comparator<DiagnosedQueue> WORST_FIRST = Comparator.comparingLong(DiagnosedQueue::rank)
+            .reversed()
+            .thenComparing(DiagnosedQueue::vhost)
+            .thenComparing(DiagnosedQueue::name);
+
+    /** Keeps every rank exact as a double. */
+    private static final long MAX_RANKED_MESSAGES = (1L << 40) - 1;
+
+    /** Returns a positive number that is higher for worse problems: critical ones first, then the longer queue. */
+    public long rank() {
+        return rankOf(diagnosis, messages);
+    }
+
+    /** Returns the {@link #rank()} of a queue with this diagnosis and length. */
+    public static long rankOf(Diagnosis diagnosis, long messages) {
+        DiagnosisKind kind = DiagnosisKind.of(diagnosis.kind());
+        long weight = (diagnosis.isCritical() ? MAX_RANKED_MESSAGES + 1 : 0) + Math.min(messages, MAX_RANKED_MESSAGES);
+        return weight * DiagnosisKind.RANK_MODULUS + (kind == null ? 1 : kind.rankCode());
+    }
+}

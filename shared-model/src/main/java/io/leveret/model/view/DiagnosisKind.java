@@ -1,0 +1,59 @@
+package io.leveret.model.view;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The problems that a queue's flow of messages can have. A queue with several is diagnosed with the first. */
+public enum DiagnosisKind {
+    /** Consumers keep requeueing the same message. */
+    REDELIVERY_LOOP("Redelivery loop"),
+    /** A client holds messages, and settles none. */
+    STUCK_CONSUMER("Stuck consumer"),
+    /** Messages are waiting, and no client takes them. */
+    NO_CONSUMER("No consumer"),
+    /** Messages arrive faster than they leave. */
+    GROWING("Growing");
+
+    /** A {@link DiagnosedQueue#rank rank} modulo this number identifies the kind. */
+    static final int RANK_MODULUS = 16;
+
+    private final String label;
+
+    DiagnosisKind(String label) {
+        this.label = label;
+    }
+
+    /** Returns the name used in JSON, URLs and metrics. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public String label() {
+        return label;
+    }
+
+    /** Returns the kind with this name, or null if this release does not know it. */
+    public static @Nullable DiagnosisKind of(String word) {
+        for (DiagnosisKind kind : values()) {
+            if (kind.name().equalsIgnoreCase(word)) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the kind of a {@link DiagnosedQueue#rank rank}, or null if the rank is 0 or the kind is unknown. */
+    public static @Nullable DiagnosisKind ofRank(double rank) {
+        long code = (long) rank % RANK_MODULUS;
+        for (DiagnosisKind kind : values()) {
+            if (kind.rankCode() == code) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    int rankCode() {
+        return RANK_MODULUS - 1 - ordinal();
+    }
+}
