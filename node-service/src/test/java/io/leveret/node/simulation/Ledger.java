@@ -565,7 +565,10 @@ final class Ledger {
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             // A purge also settles messages that its leader did not have.
             boolean isPurged = purges.stream().anyMatch(purge -> id.compareTo(purge) < 0);
-            if (expired.contains(id) || ((isGone || isPurged) && Seams.knows(leader, id))) {
+            // Replicas omit the ids of duplicates from their reports, so the leader learns only of the drop event.
+            boolean isDropKnown = duplicates.contains(id)
+                    && dropped.getOrDefault(message, List.of()).stream().anyMatch(event -> Seams.knows(leader, event));
+            if (expired.contains(id) || isDropKnown || ((isGone || isPurged) && Seams.knows(leader, id))) {
                 return true;
             }
         }
