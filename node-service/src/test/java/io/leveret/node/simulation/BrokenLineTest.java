@@ -254,17 +254,17 @@ class BrokenLineTest {
                     "broker/queue/core/QueueState.java",
                     "auxiliary.requeueCounts.set(requeued.ids(), requeued.state());",
                     "",
-                    17),
+                    19),
             new Line(
                     "a claim does not repeat requeues",
                     "broker/queue/core/ClaimHandler.java",
                     "settlements.repeat(requeue, purpose)",
                     "{}",
-                    2),
+                    22),
             new Line(
                     "a paused queue delivers",
                     "broker/queue/core/DeliveryLoop.java",
-                    "isClosed || pause.isActive() ||",
+                    "isClosed || consumers.isPaused() ||",
                     "isClosed ||",
                     2));
 

@@ -47,9 +47,9 @@ final class SimulatedRetries {
     private final Map<Key, Integer> acquisitions = new HashMap<>();
 
     private final Map<Key, Long> publishedAtMillis = new HashMap<>();
-    private final Map<SimulatedReplica, Long> pausedUntilMillis = new HashMap<>();
+    private final Map<SimulatedReplica, Boolean> isLeaderPaused = new HashMap<>();
 
-    /** Whether the queue is paused with no end time. Each leader is notified at its own moment. */
+    /** Whether the queue is paused. Each leader is notified at its own moment. */
     private boolean isPaused;
 
     SimulatedRetries(SimulatedCluster cluster, Random random) {
@@ -115,12 +115,12 @@ final class SimulatedRetries {
         long limit = now(leader) + retry.maxMillis();
         durable.replaceAll((key, known) -> known.limitedTo(limit));
         leader.queue.setRecordingAge(true);
-        pause(leader, isPaused ? Long.MAX_VALUE : 0);
+        applyPause(leader);
     }
 
-    private void pause(SimulatedReplica leader, long untilMillis) {
-        pausedUntilMillis.put(leader, untilMillis);
-        leader.queue.pauseUntil(untilMillis);
+    private void applyPause(SimulatedReplica leader) {
+        isLeaderPaused.put(leader, isPaused);
+        leader.queue.setPaused(isPaused);
     }
 
     /** An operator may pause or resume the queue, and may take a message and give it back. */
@@ -130,10 +130,8 @@ final class SimulatedRetries {
             return;
         }
         isPaused = hasPauses && !isResting && (isPaused ? random.nextInt(10) != 0 : random.nextInt(60) == 0);
-        if (isPaused != (pausedUntilMillis.get(leader) == Long.MAX_VALUE)) {
-            node.inBatch(() -> pause(leader, isPaused ? Long.MAX_VALUE : 0));
-        } else if (hasPauses && !isResting && !isPaused && random.nextInt(60) == 0) {
-            node.inBatch(() -> pause(leader, now(leader) + random.nextInt(200)));
+        if (isPaused != isLeaderPaused.get(leader)) {
+            node.inBatch(() -> applyPause(leader));
         }
         IdRangeSet ids = leader.state.queue().requeuedIds();
         if (!isResting && !ids.isEmpty() && leader.queue.mayTake() && random.nextInt(20) == 0) {
@@ -199,7 +197,7 @@ final class SimulatedRetries {
 
     /** A leader delivers a message. {@code id} is zero if the delivery has settled it. */
     void onDelivering(SimulatedReplica leader, long epoch, MessageId id, long count, boolean isPersistent) {
-        if (now(leader) < pausedUntilMillis.get(leader)) {
+        if (isLeaderPaused.get(leader)) {
             throw new Violation("I19 " + id + " is delivered during a pause");
         }
         if (id.equals(MessageId.ZERO)) {

@@ -193,12 +193,7 @@ final class AssignedReplicas {
         return QueuePolicy.of(
                         definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
                 .limitedTo(new FeatureFlags(image))
-                .withPausedUntil(pauseEnd(definition, image))
+                .withPaused(image.definitions().pause(definition.name()) != null)
                 .withRole(image.definitions().role(definition.name().vhost()));
-    }
-
-    /** The leader never sees an end time: a pause ends in the metadata, so that all nodes agree on the state. */
-    private static long pauseEnd(QueueDefinition definition, ClusterImage image) {
-        return image.definitions().pause(definition.name()) == null ? 0 : Long.MAX_VALUE;
     }
 }

@@ -179,7 +179,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             core.enableEviction(context.eviction);
         }
         restoreHandler.start();
-        queue.pauseUntil(policy.pausedUntilMillis());
+        queue.setPaused(policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         driver.start(context.isPaused(), policy.duplicates());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
@@ -226,7 +226,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         core.configure(policy.replication());
         restoreHandler.configure(policy.queue());
         queue.configure(policy.duplicates());
-        queue.pauseUntil(policy.pausedUntilMillis());
+        queue.setPaused(policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         driver.configure(policy.mode());
         autoDelete.configure(policy.mode());

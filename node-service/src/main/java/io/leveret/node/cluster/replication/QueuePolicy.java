@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue's effective settings, derived from its arguments and its policy.
  *
- * @param pausedUntilMillis the end of an operator's pause: 0 without a pause, {@link Long#MAX_VALUE} if it has no end
+ * @param isPaused whether an operator has paused deliveries; the end time is applied in the metadata
  */
 record QueuePolicy(
         QueueSettings queue,
@@ -26,14 +26,14 @@ record QueuePolicy(
         QueueMode mode,
         DuplicateSettings duplicates,
         boolean recordsAge,
-        long pausedUntilMillis) {
+        boolean isPaused) {
     /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
-        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates, recordsAge, pausedUntilMillis);
+        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates, recordsAge, isPaused);
     }
 
-    QueuePolicy withPausedUntil(long millis) {
-        return new QueuePolicy(queue, replication, isLazy, mode, duplicates, recordsAge, millis);
+    QueuePolicy withPaused(boolean isPaused) {
+        return new QueuePolicy(queue, replication, isLazy, mode, duplicates, recordsAge, isPaused);
     }
 
     /** Returns a copy without the settings whose feature flags are disabled. */
@@ -45,7 +45,7 @@ record QueuePolicy(
                 mayClaim ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
                 flags.isEnabled(Feature.MESSAGE_DEDUPLICATION) ? duplicates.deduplication() : null);
         return new QueuePolicy(
-                queue, replication, isLazy, mode, supported, flags.isEnabled(Feature.MESSAGE_AGE), pausedUntilMillis);
+                queue, replication, isLazy, mode, supported, flags.isEnabled(Feature.MESSAGE_AGE), isPaused);
     }
 
     static QueueMode modeOf(VhostReplicationState.Role role) {
@@ -68,7 +68,7 @@ record QueuePolicy(
                         DuplicateSettings.Claims.of(definition, policy.definition()),
                         Deduplication.of(definition.arguments(), policy.definition())),
                 true,
-                0);
+                false);
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {

@@ -40,7 +40,6 @@ final class DeliveryLoop {
     private final DeliveryCounter deliveryCounter;
     private final ClaimHandler claims;
     private final DeliveryGate gate;
-    private final DeliveryPause pause;
     private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
     private final Runnable turnTask = this::runTurn;
@@ -69,7 +68,6 @@ final class DeliveryLoop {
         deliveryCounter = components.deliveryCounter;
         claims = components.claims;
         gate = components.gate;
-        pause = components.pause;
         lastPublished = deps.inheritance().lastId();
         lastTurnMillis = clock.currentTimeMillis();
     }
@@ -109,7 +107,7 @@ final class DeliveryLoop {
     /** Returns about how many messages the consumers and pending gets could take now. */
     int demandCount() {
         return pendingGets.size()
-                + (pause.isActive() ? 0 : consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED));
+                + (consumers.isPaused() ? 0 : consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED));
     }
 
     CompletionStage<Long> get(SubscriptionState subscription) {
@@ -163,7 +161,7 @@ final class DeliveryLoop {
 
     private boolean mayGet(SubscriptionState subscription) {
         return subscription.isOpen()
-                && !(pause.isActive() && subscription.options().purpose() == Purpose.CLIENT);
+                && !(consumers.isPaused() && subscription.options().purpose() == Purpose.CLIENT);
     }
 
     void scheduleTurn() {
@@ -250,7 +248,7 @@ final class DeliveryLoop {
 
     private boolean deliverOne() {
         DeliveryScheduler scheduler = consumers.scheduler();
-        if (isClosed || pause.isActive() || !readySet.hasFirst() || !scheduler.hasNext()) {
+        if (isClosed || consumers.isPaused() || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
         } else if (remover.isHeadExpired() || deadLetters.shouldPauseDeliveries()) {
             return false;

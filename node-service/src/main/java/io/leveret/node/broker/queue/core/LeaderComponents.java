@@ -16,7 +16,6 @@ final class LeaderComponents {
     final MessageRemover remover;
     final RetryScheduler retries;
     final ConsumerRegistry consumers;
-    final DeliveryPause pause;
     final QueueExpiry expiry;
     final SettlementHandler settlements;
     final ClaimHandler claims;
@@ -41,13 +40,9 @@ final class LeaderComponents {
                 scheduleTurn);
         remover = new MessageRemover(deps, readySet, settleBatch, deadLetters, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
-        retries = new RetryScheduler(deps, readySet, remover, scheduleTurn);
+        retries = new RetryScheduler(deps, readySet, remover, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry(settings.isSingleActive());
         expiry = new QueueExpiry(executor, deps.clock(), this::isUnused, deps.deletionListener()::onExpired);
-        pause = new DeliveryPause(executor, deps.clock(), () -> {
-            expiry.recordUse();
-            scheduleTurn.run();
-        });
         settlements = new SettlementHandler(retries, settleBatch, remover, deliveryCounter, counters);
         claims = new ClaimHandler(deps, readySet, consumers, settlements);
         gate = new DeliveryGate(deps, readySet, demand);
@@ -55,7 +50,7 @@ final class LeaderComponents {
     }
 
     private boolean isUnused() {
-        return consumers.count() == 0 && !pause.isActive();
+        return consumers.count() == 0 && !consumers.isPaused();
     }
 
     void configure(QueueSettings settings) {
@@ -73,7 +68,6 @@ final class LeaderComponents {
         deadLetters.close();
         remover.close();
         retries.close();
-        pause.close();
         expiry.stop();
         consumers.subscriptions().forEach(SubscriptionState::abort);
     }

@@ -107,13 +107,14 @@ public final class QueueLeader {
         scheduleTurn();
     }
 
-    /**
-     * Stops deliveries to clients until a wall-clock time: 0 ends a pause, and {@link Long#MAX_VALUE} sets no end.
-     * Publishes, expiry and limits continue, and the queue counts as in use.
-     */
-    public void pauseUntil(long millis) {
+    /** Stops or resumes deliveries to clients. Publishes, expiry and limits continue, and the queue counts as in use. */
+    public void setPaused(boolean isPaused) {
         executor.assertInExecutor();
-        components.pause.setEnd(millis);
+        if (consumers.isPaused() != isPaused) {
+            consumers.setPaused(isPaused);
+            components.expiry.recordUse();
+            scheduleTurn();
+        }
     }
 
     /** Sets whether publishes carry an {@link AcceptTime}, which replicas of older releases cannot decode. */
@@ -414,7 +415,7 @@ public final class QueueLeader {
     public QueueDemand demand(@Nullable Runnable onConsumersGone) {
         executor.assertInExecutor();
         QueueDemand demand = consumers.demand(readySet.count(), onConsumersGone);
-        return components.pause.isActive() ? new QueueDemand(demand.ready(), demand.consumers(), false) : demand;
+        return consumers.isPaused() ? new QueueDemand(demand.ready(), demand.consumers(), false) : demand;
     }
 
     public QueueStatistics statistics() {

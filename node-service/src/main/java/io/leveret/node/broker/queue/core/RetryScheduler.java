@@ -28,6 +28,7 @@ final class RetryScheduler {
     private final LiveMessages live;
     private final ReadySet readySet;
     private final MessageRemover remover;
+    private final DeliveryCounter deliveryCounter;
     private final WakeupTimer timer;
     private final DueTimeHeap schedule = new DueTimeHeap();
     private @Nullable DelayedRetry retry;
@@ -38,12 +39,13 @@ final class RetryScheduler {
 
     private long lastDueAtMillis;
 
-    RetryScheduler(LeaderDependencies deps, ReadySet readySet, MessageRemover remover, Runnable scheduleTurn) {
+    RetryScheduler(LeaderDependencies deps, ReadySet readySet, MessageRemover remover, DeliveryCounter deliveryCounter, Runnable scheduleTurn) {
         this.clock = deps.clock();
         this.state = deps.state();
         this.live = state.live();
         this.readySet = readySet;
         this.remover = remover;
+        this.deliveryCounter = deliveryCounter;
         this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
     }
 
@@ -57,7 +59,10 @@ final class RetryScheduler {
         clearSchedule();
         state.requeueCounts().forEach((epoch, index, stored) -> {
             RequeueState requeues = limitDueTime(stored);
-            state.requeueCounts().set(epoch, index, requeues);
+            if (!requeues.equals(stored)) {
+                // Replicated, because the next leader would otherwise start the shorter wait again.
+                deliveryCounter.set(epoch, index, requeues);
+            }
             if (live.isRetrying(epoch, index) || mustWait(requeues)) {
                 reschedule(epoch, index);
             }

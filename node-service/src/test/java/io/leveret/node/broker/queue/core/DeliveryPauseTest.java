@@ -15,29 +15,28 @@ import org.junit.jupiter.api.Test;
 class DeliveryPauseTest {
     private final LeaderFixture queue = new LeaderFixture(QueueSettings.NONE, Long.MAX_VALUE, 0);
 
-    private void pauseUntil(long millis) {
-        queue.inside(() -> queue.leader.pauseUntil(millis));
+    private void setPaused(boolean isPaused) {
+        queue.inside(() -> queue.leader.setPaused(isPaused));
     }
 
     @Test
-    void consumersKeepTheirMessagesAndContinueAtTheEndTime() {
+    void consumersKeepTheirMessagesAndContinueAfterThePause() {
         queue.publish("a", "b");
         Client client = queue.consume(1);
-        pauseUntil(queue.loop.currentTimeMillis() + 1000);
+        setPaused(true);
         queue.inside(() -> client.subscription.settle(1, 1, Settlement.ACK));
         queue.inside(() -> assertThat(queue.leader.demand(null).hasCapacity()).isFalse());
-        queue.loop.advanceMillis(999);
         assertThat(client.got).containsExactly("1:a");
         assertThat(queue.state.live().count()).isOne();
 
-        queue.loop.advanceMillis(1);
+        setPaused(false);
         assertThat(client.got).containsExactly("1:a", "2:b");
     }
 
     @Test
     void onlyOperatorsGetMessages() {
         queue.publish("a", "b", "c");
-        pauseUntil(Long.MAX_VALUE);
+        setPaused(true);
         List<Long> results = new ArrayList<>();
         for (SubscriptionOptions options :
                 List.of(passive(false), SubscriptionOptions.forInspection(), SubscriptionOptions.forMove())) {
@@ -53,14 +52,14 @@ class DeliveryPauseTest {
     void expiryAndLimitsContinue() {
         queue.configure(Map.of("x-max-length", 1, "x-message-ttl", 100));
         Client client = queue.consume(0);
-        pauseUntil(Long.MAX_VALUE);
+        setPaused(true);
         queue.publish("a", "b");
         assertThat(queue.state.live().count()).isOne();
         queue.loop.advanceMillis(100);
         assertThat(queue.state.live().count()).isZero();
 
         queue.publish("c");
-        pauseUntil(0);
+        setPaused(false);
         assertThat(client.got).containsExactly("1:c");
     }
 
@@ -68,8 +67,10 @@ class DeliveryPauseTest {
     void theQueueExpiresOnlyAfterThePause() {
         queue.configure(Map.of("x-expires", 1000));
         queue.inside(queue.leader::start);
-        pauseUntil(queue.loop.currentTimeMillis() + 5500);
-        queue.loop.advanceMillis(6499);
+        setPaused(true);
+        queue.loop.advanceMillis(5500);
+        setPaused(false);
+        queue.loop.advanceMillis(999);
         assertThat(queue.expired).isZero();
         queue.loop.advanceMillis(1);
         assertThat(queue.expired).isOne();

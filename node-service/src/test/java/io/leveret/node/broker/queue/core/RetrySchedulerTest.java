@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.MessageStatus;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -155,6 +156,18 @@ class RetrySchedulerTest {
         settleLast(client, Settlement.REQUEUE);
         queue.inside(() -> queue.leader.configure(QueueSettings.NONE));
         assertThat(client.got).containsExactly("1:a!", "2:a!");
+    }
+
+    @Test
+    void aShortenedWaitIsReplicated() {
+        configure("delayed-retry-min", 60_000);
+        failOnce("a");
+        queue.inside(() -> queue.leader.configure(new DuplicateSettings(DuplicateSettings.Claims.ALWAYS, null)));
+        queue.events.clear();
+
+        configure("delayed-retry-max", 500);
+
+        assertThat(queue.events).singleElement().asString().contains(new RequeueState(1, start + 500).toString());
     }
 
     @Test
