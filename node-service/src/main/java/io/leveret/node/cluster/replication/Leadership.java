@@ -9,7 +9,6 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.QueueUnavailableException;
-import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.Inheritance;
@@ -72,6 +71,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final RestoreHandler restoreHandler;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
+    private final FlushScheduler flushScheduler;
     private final BackfillReader backfillReader;
     private final LeaderDriver driver;
     private final AdmissionQueue admission;
@@ -83,14 +83,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     /** Synchronisation rate of each mirror, by node number. Only used by {@link #status}. */
     private final Map<Integer, SyncRateMeter> syncRates = new HashMap<>();
 
-    private final CoalescingTimer.Task delayedFlush;
-    private final CoalescingTimer.Task lazyCommitPoint;
     private final CoalescingTimer.Task lagCheck;
-
-    /** Whether a client may be waiting for an event of this batch. Consumer acks only set this in a transaction. */
-    private boolean needsImmediateFlush;
-    /** Whether the publish that is being handled may linger. */
-    private boolean isLingering;
 
     private @Nullable ConfirmTrace trace;
 
@@ -153,9 +146,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 context.settings.autoDeleteGraceNanos(),
                 placement.isOpened(),
                 deleter);
-        this.delayedFlush = disk.loop().shortDelay().newTask(replica.executor().withErrorHandling(this::flushAll));
-        this.lazyCommitPoint =
-                disk.loop().longDelay().newTask(replica.executor().withErrorHandling(this::sendCommitPointIfIdle));
+        this.flushScheduler = new FlushScheduler(replica, streams, core);
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
@@ -237,12 +228,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void handleOriginMessage(OriginMessage.ToLeader message) {
-        isLingering = message instanceof OriginMessage.Publish publish && publish.mayLinger();
-        if (isLingering) {
+        if (message instanceof OriginMessage.Publish publish && publish.mayLinger()) {
+            flushScheduler.setLingering(true);
             disk.loop().onLingeringPublish();
         }
         driver.onOriginMessage(message);
-        isLingering = false;
+        flushScheduler.setLingering(false);
     }
 
     AdmissionQueue admissionQueue() {
@@ -307,10 +298,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             trace.checkProgress();
         }
         restoreHandler.endOfBatch();
-        if (needsImmediateFlush) {
-            needsImmediateFlush = false;
-            streams.flush(core);
-        }
+        flushScheduler.endOfBatch();
         for (MirrorSession session : windows.pollFullSessions(core)) {
             LOG.debug(
                     "queue {}: the mirror on node {} has too many unacknowledged events",
@@ -332,31 +320,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             core.checkLag();
             scheduleLagCheck();
         }
-    }
-
-    private void flushAll() {
-        if (!isClosed) {
-            streams.flushAll(core);
-        }
-    }
-
-    /** While events keep flowing, the next frame carries the commit point, which saves a wake-up on each mirror. */
-    private void sendCommitPointIfIdle() {
-        if (streams.pollActivity()) {
-            lazyCommitPoint.schedule();
-        } else {
-            flushAll();
-        }
-    }
-
-    /** Whether no client waits for the record, so that it may share a frame and an fsync with the next publish. */
-    private boolean isDeferrable(ReplicaRecord record) {
-        return record instanceof ReplicaRecord.Queued queued
-                && ((queued.event() instanceof QueueEvent.Requeued requeued
-                                && requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED)
-                        || (isLingering && queued.event() instanceof QueueEvent.Published)
-                        || (queued.event() instanceof QueueEvent.Settled settled
-                                && settled.reason() == QueueEvent.Reason.ACKED));
     }
 
     void tick(long nowNanos) {
@@ -467,6 +430,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     void close() {
         isClosed = true;
+        flushScheduler.close();
         admission.close();
         if (trace != null) {
             trace.finish();
@@ -526,7 +490,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void append(ReplicaRecord record) {
-        disk.append(record, !isDeferrable(record));
+        disk.append(record, !flushScheduler.isDeferrable(record));
     }
 
     @Override
@@ -553,18 +517,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
             streams.add(event, disk.encodedHead(event), sessions, core);
         }
-        if (isDeferrable(event)) {
-            delayedFlush.schedule();
-        } else {
-            needsImmediateFlush = true;
-        }
+        flushScheduler.onEvent(event);
         replica.endOfBatchTask().schedule();
     }
 
     @Override
     public void onCommitted(List<MirrorSession> sessions) {
-        streams.onCommitted(sessions);
-        (streams.isCommitPointUrgent() ? delayedFlush : lazyCommitPoint).schedule();
+        flushScheduler.onCommitted(sessions);
     }
 
     @Override
@@ -598,7 +557,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (isDuplicate) {
             context.totals.recordDuplicate();
             // Its confirm waits for the whole log, which may end with a deferred record.
-            needsImmediateFlush = true;
+            flushScheduler.flushAtEndOfBatch();
             disk.loop().scheduleCommit();
         }
         return isDuplicate;
@@ -612,7 +571,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     @Override
     public void settle(IdRangeSet ids) {
         queue.settle(ids);
-        needsImmediateFlush = true;
+        flushScheduler.flushAtEndOfBatch();
         disk.loop().scheduleCommit();
     }
 
