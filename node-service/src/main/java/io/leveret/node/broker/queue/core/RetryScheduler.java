@@ -39,7 +39,12 @@ final class RetryScheduler {
 
     private long lastDueAtMillis;
 
-    RetryScheduler(LeaderDependencies deps, ReadySet readySet, MessageRemover remover, DeliveryCounter deliveryCounter, Runnable scheduleTurn) {
+    RetryScheduler(
+            LeaderDependencies deps,
+            ReadySet readySet,
+            MessageRemover remover,
+            DeliveryCounter deliveryCounter,
+            Runnable scheduleTurn) {
         this.clock = deps.clock();
         this.state = deps.state();
         this.live = state.live();
