@@ -70,6 +70,7 @@
     <rabbitmq-http-client.version>5.2.0</rabbitmq-http-client.version>
     <!-- Newer than the one that Spring Boot manages, for the browsers of today. -->
     <selenium.version>4.52.0</selenium.version>
+    <axe-core.version>4.11.1</axe-core.version>
     <!-- Carries Helm as a native library, so that the test of the chart needs no program. -->
     <helm-java.version>0.0.21</helm-java.version>
     <jspecify.version>1.0.1</jspecify.version>

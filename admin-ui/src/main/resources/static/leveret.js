@@ -44,7 +44,7 @@
 
   // A link to a form only scrolls to it, and leaves it folded.
   const enterForm = () => {
-    const part = /^#(add|edit)$/.test(location.hash) && document.querySelector(location.hash);
+    const part = /^#(add|add-shovel|add-upstream|edit)$/.test(location.hash) && document.querySelector(location.hash);
     if (!part || part.querySelector("input:focus")) return;
     if (part.matches("details")) part.open = true;
     const choices = ["[autofocus]", "[data-first]", "input:not([type=hidden], [readonly])"];
@@ -53,7 +53,7 @@
   addEventListener("load", enterForm);
   addEventListener("hashchange", enterForm);
   // A second click changes no hash, and the browser moves the focus after this event.
-  document.addEventListener("click", (click) => click.target.closest("a[href='#add'], a[href='#edit']") && setTimeout(enterForm));
+  document.addEventListener("click", (click) => click.target.closest("a[href*='#add'], a[href='#edit']") && setTimeout(enterForm));
 
   document.querySelectorAll(".kv > input[list]").forEach((key) =>
     key.addEventListener("input", () => {
@@ -86,14 +86,15 @@
     const fresh = new DOMParser().parseFromString(html, "text/html").getElementById(part.id);
     if (!fresh) return;
     part.className = fresh.className;
+    if (part.href) part.href = fresh.getAttribute("href");
     // A screen reader would announce an unchanged alarm again.
     if (part.innerHTML === fresh.innerHTML) return;
     const open = [...part.querySelectorAll("details[open][id]")].map((fold) => fold.id);
-    const scroll = part.scrollLeft;
+    const scroll = [part.scrollLeft, part.scrollTop];
     const restoreFocus = noteFocus(part);
     part.replaceChildren(...fresh.childNodes);
     open.forEach((id) => document.getElementById(id)?.setAttribute("open", ""));
-    part.scrollLeft = scroll;
+    [part.scrollLeft, part.scrollTop] = scroll;
     restoreFocus();
   };
 

@@ -25,16 +25,16 @@ final class ConnectionColumns {
 
     static final TableList.Columns<ConnectionRow> SORTABLE = new TableList.Columns<>(
             Map.ofEntries(
-                    sortBy("name", ConnectionRow::name),
+                    sortBy("name", row -> row.link().text()),
                     sortBy("user", row -> row.connection().user()),
                     sortBy("node", row -> row.connection().node()),
-                    sortBy("state", row -> row.connection().state()),
+                    // Sorts problems first, because "blocked", "blocking" and "flow" precede "running".
+ sortBy("state", row -> row.connection().state()),
                     sortBy("channels", row -> row.connection().channels()),
                     sortBy("pending", row -> row.connection().sendPending()),
                     sortBy("received", row -> perSecond(row.connection().bytesReceivedRate())),
                     sortBy("sent", row -> perSecond(row.connection().bytesSentRate()))),
-            "name",
-            (row, text, parameters) -> text.test(row.name())
+            "state", (row, text, parameters) -> text.test(row.name())
                     || text.test(row.label())
                     || text.test(row.connection().user()));
 
@@ -42,7 +42,7 @@ final class ConnectionColumns {
 
     private static <V extends Comparable<V>> Map.Entry<String, Comparator<ConnectionRow>> sortBy(
             String column, Function<ConnectionRow, V> value) {
-        return Map.entry(column, Comparator.comparing(value).thenComparing(ConnectionRow::name));
+        return Map.entry(column, Comparator.comparing(value).thenComparing(row -> row.link().text()).thenComparing(ConnectionRow::name));
     }
 
     private static double perSecond(@Nullable Rate rate) {

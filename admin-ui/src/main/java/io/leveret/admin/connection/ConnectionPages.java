@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
@@ -43,7 +44,9 @@ class ConnectionPages {
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
         model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTABLE, request));
-        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.AVAILABLE, request));
+        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.AVAILABLE, request)
+ .showIfAny("vhost", rows, row -> !row.connection().vhost().equals("/"))
+ .showIfAny("state", rows, row -> !row.connection().state().equals("running")));
         return "connection/list";
     }
 
@@ -58,8 +61,8 @@ class ConnectionPages {
         if (!frame.user().owns(connection.user())) {
             NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
-        Confirmation.of(
-                        "Close connection " + close + " of " + connection.user() + "?",
+        String client = ClientLink.of(connection).describe();
+        Confirmation.of("Close connection " + client + " of user " + connection.user() + "?",
                         "Its exclusive queues are deleted with their messages, and so are auto-delete queues that lose "
                                 + "their last consumer. Other unacked messages are requeued.",
                         "Close connection",
@@ -68,7 +71,7 @@ class ConnectionPages {
         String closeReason = reason.isBlank() ? "Closed by " + frame.user().name() : reason;
         try {
             commands.apply(ConnectionMutations.close(connection, closeReason));
-            flash.addFlashAttribute("done", "Connection " + close + " is closed.");
+            flash.addFlashAttribute("done", "Connection " + client + " is closed.");
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());
         }
@@ -82,7 +85,10 @@ class ConnectionPages {
                 .map(ChannelRow::new)
                 .toList();
         model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTABLE, request));
-        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.AVAILABLE, request));
+        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.AVAILABLE, request)
+ .showIfAny("vhost", channels, row -> !row.channel().vhost().equals("/"))
+ .showIfAny("mode", channels, row -> !row.mode().isEmpty())
+ .showIfAny("state", channels, row -> !row.channel().state().equals("running")));
         return "connection/channels";
     }
 

@@ -1,8 +1,8 @@
 package io.leveret.admin.connection;
 
+import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.Rate;
 import java.time.Clock;
@@ -17,8 +17,8 @@ public record ConnectionRow(ConnectionView connection, Clock clock) {
         return connection.name();
     }
 
-    public String link() {
-        return "/connections/" + PercentEncoding.encode(connection.name());
+    public ClientLink link() {
+        return ClientLink.of(connection);
     }
 
     public String bytesReceived() {

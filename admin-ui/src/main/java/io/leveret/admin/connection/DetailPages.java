@@ -3,7 +3,10 @@ package io.leveret.admin.connection;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
+import io.leveret.admin.web.page.ClientLink;
+import io.leveret.admin.web.page.ConsumerRow;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -51,9 +54,9 @@ class DetailPages {
         List<ChannelView> channels = queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class);
         model.addAttribute("row", new ConnectionRow(connection, clock));
         model.addAttribute("one", connection);
-        model.addAttribute("channels", channels);
+        model.addAttribute("channels", channels.stream().map(ChannelRow::new).toList());
         model.addAttribute("client", formatClientProperties(connection.clientProperties()));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CONNECTION, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CONNECTION, "", name, CurrentValues.of(connection)));
         return "connection/page";
     }
 
@@ -62,15 +65,17 @@ class DetailPages {
         ChannelView channel = queries.get(ControlPath.of("channels", name), ChannelView.class);
         requireOwnerOrMonitoring(frame, channel.user());
         model.addAttribute("one", channel);
+        model.addAttribute("row", new ChannelRow(channel));
+        model.addAttribute("connection", ClientLink.of(channel.connection()));
         model.addAttribute("counts", CounterRow.of(channel.messageStats()));
-        model.addAttribute("consumers", channel.consumerDetails() == null ? List.of() : channel.consumerDetails());
+        model.addAttribute("consumers", ConsumerRow.of(channel.consumerDetails()));
         List<ChannelView.Publishing> publishes = channel.publishes();
         model.addAttribute(
                 "publishes",
                 publishes == null
                         ? List.of()
                         : publishes.stream().map(PublishedRow::of).toList());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CHANNEL, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CHANNEL, "", name, CurrentValues.of(channel)));
         return "connection/channel";
     }
 

@@ -6,11 +6,13 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
+import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
@@ -20,7 +22,6 @@ import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.PublishRequest;
@@ -67,9 +68,9 @@ class ExchangePage {
 
     /** A channel that publishes to the exchange. */
     public record PublisherRow(ExchangeView.Incoming by) {
-        public String link() {
-            return "/channels/" + PercentEncoding.encode(by.channel().name());
-        }
+        public ClientLink link() {
+ return ClientLink.of(by.channel());
+ }
 
         public String messages() {
             return Formats.number(by.stats().total(MessageStats.Counter.PUBLISH));
@@ -114,7 +115,7 @@ class ExchangePage {
                         .map(BindingRow::from)
                         .toList());
         model.addAttribute(
-                "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.EXCHANGE, vhost, exchange.name()));
+                "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.EXCHANGE, vhost, exchange.name(), CurrentValues.of(exchange)));
         return "exchange/page";
     }
 

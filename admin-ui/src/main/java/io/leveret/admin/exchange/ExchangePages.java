@@ -20,6 +20,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -83,6 +85,18 @@ class ExchangePages {
             return policy == null ? "/policies" : Paths.editPolicy("policies", exchange.vhost(), policy);
         }
 
+        /** Lists what distinguishes the exchange from a plain durable one. */
+        public String features() {
+            return Stream.of(
+                            exchange.isDurable() ? "" : "transient",
+                            exchange.isAutoDelete() ? "auto-delete" : "",
+                            exchange.isInternal() ? "internal" : "",
+                            exchange.arguments().containsKey("alternate-exchange") ? "alternate exchange" : "",
+                            exchange.policy() == null ? "" : "policy " + exchange.policy())
+                    .filter(feature -> !feature.isEmpty())
+                    .collect(Collectors.joining(" · "));
+        }
+
         public String incomingTotal() {
             return total(MessageStats.Counter.PUBLISH_IN);
         }
@@ -131,7 +145,9 @@ class ExchangePages {
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("editor", ExchangeHints.EDITOR);
-        model.addAttribute("columns", ColumnSelection.of("exchanges", AVAILABLE_COLUMNS, request));
+        model.addAttribute("columns", ColumnSelection.of("exchanges", AVAILABLE_COLUMNS, request)
+ .showIfAny("vhost", rows, row -> frame.isWithVhosts())
+ .showIfAny("features", rows, row -> !row.features().isEmpty()));
         return "exchange/list";
     }
 
@@ -158,7 +174,7 @@ class ExchangePages {
             boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration))
                     .isCreated();
             flash.addFlashAttribute(
-                    "done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
+                    "done", "Exchange " + Formats.qualified(name, in) + (isNew ? " is declared." : " already exists."));
         } catch (InvalidFormFieldException e) {
             form.withError(e).saveTo(flash);
         } catch (BrokerRefusedException e) {

@@ -10,6 +10,7 @@ import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.model.view.ParameterView;
 import java.util.LinkedHashMap;
@@ -66,7 +67,7 @@ class FederationPages {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
                     Confirmation.of(
-                                    "Delete upstream " + name + " in " + vhost + "?",
+                                    "Delete upstream " + Formats.qualified(name, vhost) + "?",
                                     "All its federation links stop. Messages that the upstream holds for federated exchanges are deleted, "
                                             + "unless resource-cleanup-mode is never.",
                                     "Delete upstream",

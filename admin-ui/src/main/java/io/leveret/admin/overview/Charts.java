@@ -1,6 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.history.StatisticsSample.Sample;
 import io.leveret.admin.history.StatisticsSampler;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 /**
@@ -52,9 +54,15 @@ class Charts {
                 .toList();
     }
 
-    List<Chart> of(String span, PageFrame frame) {
+    /** Returns the charts. Their lines end at the values of {@code current}, which the page also shows as totals. */
+    List<Chart> of(String span, PageFrame frame, OverviewView current) {
         Duration length = Objects.requireNonNull(SPANS.get(spans(frame).contains(span) ? span : DEFAULT_SPAN));
-        List<Sample> samples = frame.isMonitoring() ? sampler.samplesForLast(length) : fetchSamples(length);
+        List<Sample> past = frame.isMonitoring() ? sampler.samplesForLast(length) : fetchSamples(length);
+        List<Sample> samples = Stream.concat(
+                        past.stream().filter(sample -> sample.takenAt().isBefore(frame.now())),
+                        Stream.of(toSample(frame.now(), current)))
+                .toList();
+        List<Chart.Event> events = nodeFailures(frame.cluster());
         List<Instant> instants = samples.stream().map(Sample::takenAt).toList();
         return List.of(
                 Chart.of(
@@ -63,16 +71,32 @@ class Charts {
                         instants,
                         List.of(
                                 series("Ready", samples, Sample::ready, ""),
-                                series("Ready and unacked", samples, sample -> sample.ready() + sample.unacked(), ""),
-                                series("Unacked", samples, Sample::unacked, ""))),
+                                series("Unacked", samples, Sample::unacked, ""), series("Total", samples, sample -> sample.ready() + sample.unacked(), "")), events),
                 Chart.of(
                         "message-rates",
                         "Message rates",
                         instants,
                         List.of(
-                                series("Publish", samples, Sample::published, "/s"),
+                                series("Incoming", samples, Sample::published, "/s"),
                                 series("Deliver", samples, Sample::delivered, "/s"),
-                                series("Ack", samples, Sample::acked, "/s"))));
+                                series("Ack", samples, Sample::acked, "/s")), events));
+    }
+
+    /** Returns an event for each node that this admin saw go down, and that has not returned. */
+    private static List<Chart.Event> nodeFailures(ClusterState cluster) {
+        List<Chart.Event> events = new ArrayList<>();
+        for (String node : cluster.down()) {
+            ClusterState.Outage outage = cluster.outage(node);
+            if (outage != null && outage.leaderCount() != null) {
+                events.add(new Chart.Event(cluster.shortName(node) + " down", outage.noticedAt()));
+            }
+        }
+        return events;
+    }
+
+    private static Sample toSample(Instant now, OverviewView overview) {
+        MessageStats stats = overview.messageStats();
+        return new Sample(now, overview.queueTotals().ready(), overview.queueTotals().unacked(), stats.perSecond(Counter.PUBLISH), stats.perSecond(Counter.DELIVER_GET), stats.perSecond(Counter.ACK));
     }
 
     private List<Sample> fetchSamples(Duration span) {

@@ -11,6 +11,7 @@ import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.page.AlarmBanners;
 import io.leveret.admin.web.page.Confirmation;
@@ -41,7 +42,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Serves the Admin &gt; Cluster page, with replica placement and cluster-wide actions, and the node pages. */
+/** Serves the Cluster page, with replica placement and cluster-wide actions, and the node pages. */
 @Page
 class ClusterPage {
     private static final int MAX_PLACEMENT_ROWS = 30;
@@ -120,7 +121,10 @@ class ClusterPage {
                         PlacementRow.Layout.of(group, nodes, clock).key());
         ListedQueue.Order order =
                 query.value("sort").equals("name") ? ListedQueue.Order.byName() : ListedQueue.Order.bySafety();
-        TableList<ListedQueue> page = ListedQueue.page(groups, matchesLeader.and(matchesPlacement), order, request);
+        TableList<ListedQueue> page = ListedQueue.page(groups, group -> {
+                    boolean matches = matchesLeader.and(matchesPlacement).test(group);
+                    return name -> matches;
+                }, order, request);
         return page.withRows(page.rows().stream()
                 .map(queue -> RiskRow.of(queue, nodes, clock))
                 .toList());
@@ -152,7 +156,7 @@ class ClusterPage {
         }
         commands.apply(ClusterMutations.rebalance(null, leadersOnly));
         flash.addFlashAttribute(
-                "done", "Rebalancing has started. The table below shows where the replicas and leaders are.");
+                "done", "Rebalancing has started. This page shows where the replicas and leaders are.");
     }
 
     private Confirmation rebalanceConfirmation(ClusterState cluster, boolean leadersOnly) {
@@ -222,7 +226,7 @@ class ClusterPage {
         model.addAttribute("dead", node.isRunning() ? List.of() : downNotices(name, frame));
         model.addAttribute("alarms", AlarmBanners.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name, CurrentValues.of(node)));
         return "node/page";
     }
 

@@ -69,6 +69,16 @@ public record NodeRow(NodeView node) {
         return isLimitedByHeap(stats) ? Formats.bytes(stats.memoryUsed()) + ", heap " + usage : usage;
     }
 
+    public String processMemory() {
+        NodeFigures stats = node.figures();
+        return Formats.bytes(stats == null ? null : stats.memoryUsed());
+    }
+
+    /** Returns what {@link #memory} says besides the memory of the process, such as {@code of 1.6 GB}. */
+    public String memoryNote() {
+        return hasMemory() ? memory().substring(processMemory().length()).replaceFirst("^,? ", "") : "";
+    }
+
     /** Returns the usage that is compared with {@link #memoryLimit}. */
     public @Nullable Long memoryUsed() {
         NodeFigures stats = node.figures();

@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Serves the home page, with the replication health of the queues, totals, charts and nodes. */
+/** Serves the home page, with the problems of the queues, totals, charts and nodes. */
 @Page
 class OverviewPage {
     private static final int MAX_RECENT_CHANGES = 6;
@@ -66,13 +66,14 @@ class OverviewPage {
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
         model.addAttribute("bridges", frame.isMonitoring() ? bridgeNotices() : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
+        model.addAttribute("diagnoses", DiagnosisPanel.of(queueList, frame));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
         model.addAttribute("ports", ports(overview.listeners(), request));
         model.addAttribute("changes", frame.isAdministrator() ? history.newest(MAX_RECENT_CHANGES) : List.of());
         model.addAttribute("span", span);
         model.addAttribute("spans", Charts.spans(frame));
-        model.addAttribute("charts", charts.of(span, frame));
+        model.addAttribute("charts", charts.of(span, frame, overview));
         return "overview/page";
     }
 
@@ -101,8 +102,8 @@ class OverviewPage {
                         Formats.number(overview.queueTotals().ready()),
                         isPartial ? "in responding queues" : isIncomplete ? "on running nodes" : ""),
                 new Total("Unacked", Formats.number(overview.queueTotals().unacked()), ""),
-                new Total("Published", rate(stats, MessageStats.Counter.PUBLISH), "per second"),
-                new Total("Delivered", rate(stats, MessageStats.Counter.DELIVER_GET), "per second"),
+                new Total("Incoming", rate(stats, MessageStats.Counter.PUBLISH), "per second"),
+                new Total("Deliver", rate(stats, MessageStats.Counter.DELIVER_GET), "per second"),
                 new Total("Connections", Formats.number(objects.connections()), ""),
                 new Total("Channels", Formats.number(objects.channels()), ""),
                 new Total("Exchanges", Formats.number(objects.exchanges()), ""),

@@ -40,6 +40,10 @@ public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
         return Verdicts.pill(safety.verdict());
     }
 
+    public boolean needsAction() {
+        return !safety.verdict().isFine();
+    }
+
     public String advice() {
         return Advice.of(safety);
     }

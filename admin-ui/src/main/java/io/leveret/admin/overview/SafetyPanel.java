@@ -19,7 +19,8 @@ import java.util.Map;
 /**
  * The "What is safe" panel of the overview page. Unsafe queues are grouped by reason, worst first.
  *
- * @param losses the impact of losing each node; empty if it is unknown, or if any loss would cost the majority
+ * @param losses the impact of losing each node; empty if it is unknown, if no loss would affect a queue, or if any loss
+ *     would cost the majority
  * @param isUrgent whether to show the panel above the totals. Queues that were never mirrored are not urgent.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -75,7 +76,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         boolean isUrgent = !cluster.isHealthy()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != Verdict.ONE_COPY);
         return new SafetyPanel(
-                Verdicts.summary(cluster, counts), groups, losses, describeOthers(counts, cluster), isUrgent);
+                Verdicts.summary(cluster, counts), groups, losses.stream().allMatch(row -> row.loss().isHarmless()) ? List.of() : losses, describeOthers(counts, cluster), isUrgent);
     }
 
     private static Group group(SafetyReason reason, List<QueueSafety> queues) {

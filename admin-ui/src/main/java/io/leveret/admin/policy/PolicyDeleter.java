@@ -39,7 +39,7 @@ final class PolicyDeleter {
         }
 
         String describe() {
-            return kind + " " + name + " in " + vhost;
+            return kind + " " + Formats.qualified(name, vhost);
         }
     }
 
@@ -122,7 +122,7 @@ final class PolicyDeleter {
     }
 
     private static void flashSuccess(Target target, String state, RedirectAttributes flash) {
-        flash.addFlashAttribute("done", "Policy " + target.name() + " in " + target.vhost() + " " + state + ".");
+        flash.addFlashAttribute("done", "Policy " + Formats.qualified(target.name(), target.vhost()) + " " + state + ".");
         flash.addFlashAttribute("doneLink", Paths.history(target.kind(), target.vhost(), target.name()));
     }
 }

@@ -12,6 +12,7 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
@@ -158,7 +159,7 @@ class PolicyPages {
         }
         String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
         flash.addFlashAttribute(
-                "done", ("Policy " + form.name() + " in " + form.vhost() + " is saved. " + shortfalls).strip());
+                "done", ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + shortfalls).strip());
         flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
         return "redirect:/" + path;
     }
@@ -179,6 +180,7 @@ class PolicyPages {
         model.addAttribute("pendingSync", PendingSync.of(frame.assessSafety(queueList.groups())));
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("form", editor.form());
+        model.addAttribute("isEditing", request.getMethod().equals("POST") || request.getParameter("edit") != null);
         model.addAttribute(
                 "exists",
                 rows.stream()

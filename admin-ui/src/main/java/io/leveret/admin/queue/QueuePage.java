@@ -10,11 +10,13 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
+import io.leveret.admin.web.chart.QueueChartHistory;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.ConsumerRow;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
@@ -33,7 +35,6 @@ import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.MessagePage;
-import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
@@ -62,9 +63,11 @@ class QueuePage {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
     private final MessageBrowser browser;
+    private final QueueChartHistory chartHistory;
     private final Clock clock;
 
-    QueuePage(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser, Clock clock) {
+    QueuePage(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser, QueueChartHistory chartHistory, Clock clock) {
+        this.chartHistory = chartHistory;
         this.browser = browser;
         this.queries = queries;
         this.commands = commands;
@@ -149,8 +152,8 @@ class QueuePage {
                         findPolicy("operator-policies", vhost, queue.operatorPolicy())));
         model.addAttribute(
                 "bindings", queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
-        model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.QUEUE, vhost, name));
+        model.addAttribute("consumers", ConsumerRow.of(queue.consumerDetails()));
+        model.addAttribute("past", ObjectCharts.ofQueue(queries, frame, queue, chartHistory));
         return "queue/page";
     }
 
@@ -290,7 +293,7 @@ class QueuePage {
             return "redirect:" + Paths.queue(vhost, name);
         }
         commands.apply(QueueMutations.delete(vhost, name, false, false));
-        flash.addFlashAttribute("done", "Queue " + name + " in " + vhost + " is deleted.");
+        flash.addFlashAttribute("done", "Queue " + Formats.qualified(name, vhost) + " is deleted.");
         flash.addFlashAttribute("doneLink", Paths.history("queue", vhost, name));
         return "redirect:/queues";
     }

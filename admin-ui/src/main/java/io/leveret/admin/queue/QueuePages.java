@@ -2,7 +2,6 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.form.InvalidFormFieldException;
@@ -13,24 +12,16 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
-import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.TableList;
-import io.leveret.admin.web.page.Verdicts;
-import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
-import io.leveret.model.definition.QueueKind;
+import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.NodeView;
-import io.leveret.model.view.Verdict;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -38,7 +29,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Serves the queue list page, whose quick filters show how many queues they match. */
+/** Serves the queue list page, which shows problems first. */
 @Page
 class QueuePages {
     /** Maps each numeric column to its metric. */
@@ -51,16 +42,20 @@ class QueuePages {
             Map.entry("age", QueueMeasure.AGE),
             Map.entry("bytes", QueueMeasure.BYTES),
             Map.entry("memory", QueueMeasure.MEMORY),
-            Map.entry("in", QueueMeasure.PUBLISH_RATE),
+            Map.entry("trend", QueueMeasure.GROWTH),
+ Map.entry("in", QueueMeasure.PUBLISH_RATE),
             Map.entry("deliver", QueueMeasure.DELIVER_RATE),
             Map.entry("ack", QueueMeasure.ACK_RATE));
 
     private static final List<ColumnSelection.Column> AVAILABLE_COLUMNS = List.of(
-            ColumnSelection.visibleByDefault("features", "Features"),
-            ColumnSelection.visibleByDefault("leader", "Leader"),
-            ColumnSelection.visibleByDefault("mirrors", "Mirrors"),
-            ColumnSelection.visibleByDefault("safety", "Safety"),
-            ColumnSelection.visibleByDefault("state", "State"),
+            ColumnSelection.visibleByDefault("status", "Status"),
+            ColumnSelection.visibleByDefault("type", "Type"),
+            ColumnSelection.hiddenByDefault("features", "Features"),
+            ColumnSelection.visibleByDefault("replicas", "Replicas"),
+            ColumnSelection.hiddenByDefault("leader", "Leader"),
+            ColumnSelection.hiddenByDefault("mirrors", "Mirrors"),
+            ColumnSelection.hiddenByDefault("safety", "Safety"),
+            ColumnSelection.hiddenByDefault("state", "State"),
             ColumnSelection.visibleByDefault("consumers", "Consumers"),
             ColumnSelection.visibleByDefault("ready", "Ready"),
             ColumnSelection.visibleByDefault("unacked", "Unacked"),
@@ -69,7 +64,8 @@ class QueuePages {
             ColumnSelection.hiddenByDefault("age", "Oldest"),
             ColumnSelection.hiddenByDefault("bytes", "Size"),
             ColumnSelection.hiddenByDefault("memory", "Memory"),
-            ColumnSelection.visibleByDefault("in", "Incoming /s"),
+            ColumnSelection.visibleByDefault("trend", "Trend /s"),
+ ColumnSelection.visibleByDefault("in", "Incoming /s"),
             ColumnSelection.visibleByDefault("deliver", "Deliver /s"),
             ColumnSelection.visibleByDefault("ack", "Ack /s"));
 
@@ -84,24 +80,22 @@ class QueuePages {
         this.clock = clock;
     }
 
-    /** A link that filters the list, with the number of matching queues. */
-    record QuickFilter(Pill pill, String link, boolean isCurrent) {}
-
     @GetMapping("/queues")
     String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<QueueSafety> groups = frame.assessSafety(queueList.groups());
         PageQuery query = PageQuery.of(request);
-        TableList<ListedQueue> page = ListedQueue.page(
-                groups, group -> matches(group, query.parameters()), order(query.value("sort")), request);
+        QueueValues diagnoses = queueList.values(QueueMeasure.DIAGNOSIS);
+        QueueFilters filters = new QueueFilters(groups, diagnoses);
+        TableList<ListedQueue> page = ListedQueue.page(groups, group -> filters.matcher(group, query.parameters()), order(query.value("sort"), diagnoses), request);
         List<QueueRow> rows = queueList
                 .rows(page.rows().stream().map(ListedQueue::key).toList())
                 .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
-        ColumnSelection columns = ColumnSelection.of("queues", AVAILABLE_COLUMNS, request);
+        ColumnSelection columns = ColumnSelection.of("queues", AVAILABLE_COLUMNS, request).showIfAny("status", rows, QueueRow::hasStatus);
         model.addAttribute("list", page.withRows(rows));
         model.addAttribute("rowsHtml", QueueTableRenderer.render(rows, columns, frame.isWithVhosts()));
-        model.addAttribute("quick", quickFilters(groups, frame.cluster(), request));
+        model.addAttribute("quick", filters.links(frame.cluster(), query));
         model.addAttribute(
                 "nodeNames",
                 frame.cluster().nodes().stream()
@@ -146,98 +140,15 @@ class QueuePages {
         return "redirect:/queues";
     }
 
-    private static List<QuickFilter> quickFilters(
-            List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
-        List<QuickFilter> filters = new ArrayList<>();
-        String current = PageQuery.toQueryString(PageQuery.of(request).without("sort dir page page_size"));
-        filters.add(new QuickFilter(
-                Pill.of(
-                        "",
-                        "All "
-                                + Formats.number(groups.stream()
-                                        .filter(group -> matches(group, Map.of()))
-                                        .mapToLong(QueueSafety::count)
-                                        .sum())),
-                "?",
-                current.isEmpty()));
-        for (Verdict verdict : Verdict.values()) {
-            if (!verdict.isFine()) {
-                Pill pill = Verdicts.pill(verdict);
-                addFilter(filters, current, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
-            }
-        }
-        addFilter(filters, current, groups, "busy", "Syncing", "mirror=syncing");
-        addFilter(filters, current, groups, "bad", "Mirror down", "mirror=down");
-        addFilter(filters, current, groups, "warn", "On hold", "deliveries=paused");
-        addFilter(filters, current, groups, "", "Internal", "kind=internal");
-        Map<String, Long> leaders = new TreeMap<>();
-        for (QueueSafety group : groups) {
-            String leader = String.valueOf(group.queue().leader());
-            if (group.isLedBy(leader)) {
-                leaders.merge(leader, (long) group.count(), Long::sum);
-            }
-        }
-        leaders.forEach((node, count) -> filters.add(new QuickFilter(
-                new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
-                "?leader=" + PercentEncoding.encode(node),
-                current.equals("leader=" + PercentEncoding.encode(node)))));
-        return filters;
-    }
-
-    private static void addFilter(
-            List<QuickFilter> filters,
-            String current,
-            List<QueueSafety> groups,
-            String kind,
-            String text,
-            String query) {
-        String[] pair = query.split("=", -1);
-        long count = groups.stream()
-                .filter(group -> matches(group, Map.of(pair[0], pair[1])))
-                .mapToLong(QueueSafety::count)
-                .sum();
-        if (count > 0 || current.equals(query)) {
-            filters.add(new QuickFilter(
-                    Pill.of(kind, text + " " + Formats.number(count)), "?" + query, current.equals(query)));
-        }
-    }
-
-    private static boolean matches(QueueSafety group, Map<String, String> parameters) {
-        if (parameters.containsKey("deliveries") && group.queue().pause() == null) {
-            return false;
-        }
-        // Internal queues are normally listed separately, but replication filters include them, as they hold data.
-        if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
-            return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
-        }
-        String safety = parameters.get("safety");
-        if (safety != null && !group.verdict().name().equalsIgnoreCase(safety)) {
-            return false;
-        }
-        String reason = parameters.get("reason");
-        if (reason != null
-                && group.reasons().stream()
-                        .noneMatch(candidate -> candidate.name().equalsIgnoreCase(reason))) {
-            return false;
-        }
-        String leader = parameters.get("leader");
-        if (leader != null && !group.isLedBy(leader)) {
-            return false;
-        }
-        String mirror = parameters.get("mirror");
-        if (mirror == null) {
-            return true;
-        }
-        return mirror.equals("down") ? group.hasMirrorDown() : group.isSyncing();
-    }
-
-    private ListedQueue.Order order(String column) {
+    private ListedQueue.Order order(String column, QueueValues diagnoses) {
         QueueMeasure measure = MEASURES.get(column);
         if (measure != null) {
             return ListedQueue.Order.byMetric(column, queueList.values(measure));
         }
         return switch (column) {
-            case "leader" ->
+            case "", "status" -> ListedQueue.Order.byStatus(diagnoses);
+ case "type" -> ListedQueue.Order.byGroup(column, group -> group.queue().type());
+ case "leader" ->
                 ListedQueue.Order.byGroup(
                         column, group -> String.valueOf(group.queue().leader()));
             case "state" ->

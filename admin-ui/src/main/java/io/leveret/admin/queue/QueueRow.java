@@ -3,15 +3,18 @@ package io.leveret.admin.queue;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.safety.ReplicaBadge;
+import io.leveret.admin.web.page.DiagnosisNotice;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.PauseView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
+import io.leveret.model.view.Rate;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
@@ -36,11 +39,19 @@ public record QueueRow(QueueSafety safety, Clock clock) {
             return new NumericCell(Formats.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
         }
 
-        static NumericCell rate(@Nullable MessageStats stats, MessageStats.Counter counter) {
+        static NumericCell rate(QueueView queue, MessageStats.Counter counter) {
+            QueueFigures figures = queue.figures();
+            if (figures == null || figures.messages() == null) {
+                return of(null);
+            }
+            MessageStats stats = queue.messageStats();
             double rate = stats == null ? 0 : stats.perSecond(counter);
             return new NumericCell(Formats.rate(rate), rate == 0 ? "num zero" : "num");
         }
     }
+
+    /** A queue whose length changes by less than this many messages per second is shown as steady. */
+    private static final double MIN_TREND = 0.5;
 
     private static final Map<String, Feature> FEATURES_BY_KEY = Map.of(
             "message-ttl", new Feature("TTL", "message TTL"),
@@ -74,7 +85,49 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public String rowClass() {
-        return Verdicts.rowClass(safety.verdict());
+        DiagnosisNotice diagnosis = diagnosis();
+        if (diagnosis != null && !safety.verdict().isOutage()) {
+            return diagnosis.rowClass();
+        }
+        return isSafetyNotable() ? Verdicts.rowClass(safety.verdict()) : "";
+    }
+
+    public @Nullable DiagnosisNotice diagnosis() {
+        QueueFigures stats = queue().figures();
+        Diagnosis diagnosis = stats == null ? null : stats.diagnosis();
+        return diagnosis == null ? null : new DiagnosisNotice(diagnosis);
+    }
+
+    /** Returns the badges for the safety rating and the state, unless they are normal. */
+    List<Pill> badges() {
+        List<Pill> badges = new ArrayList<>();
+        if (isSafetyNotable()) {
+            badges.add(verdict());
+        }
+        Pill state = state();
+        if (!state.isNormal() && !state.text().equalsIgnoreCase(verdict().text())) {
+            badges.add(state);
+        }
+        return badges;
+    }
+
+    /** On a single node every queue has one copy, which the header already says. */
+    boolean isSafetyNotable() {
+        return !safety.verdict().isFine() && safety.reason() != SafetyReason.ONE_NODE;
+    }
+
+    boolean hasStatus() {
+        return diagnosis() != null || !badges().isEmpty();
+    }
+
+    /** Returns the change of the queue's length per second, with an arrow for its direction. */
+    NumericCell trend() {
+        QueueFigures stats = queue().figures();
+        Rate change = stats == null || stats.messages() == null ? null : stats.messagesRate();
+        if (change == null || Math.abs(change.rate()) < MIN_TREND) {
+            return NumericCell.of(change == null ? null : Long.valueOf(0));
+        }
+        return new NumericCell((change.rate() > 0 ? "↑ " : "↓ ") + Formats.rate(Math.abs(change.rate())), "num");
     }
 
     public List<Feature> features() {
@@ -157,7 +210,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return switch (safety.verdict()) {
             case SAFE ->
                 "No confirmed message is lost and the queue stays available when any one node is lost: "
-                        + safety.inSync() + " of " + safety.replicas().size() + " replicas are in sync.";
+                        + replicasInSync() + ".";
             case TEMPORARY -> finding + ".";
             case AT_RISK, ONE_COPY, UNKNOWN ->
                 finding + (describeLeaderLoss().isEmpty() ? "" : ": " + describeLeaderLoss()) + ". "
@@ -166,6 +219,11 @@ public record QueueRow(QueueSafety safety, Clock clock) {
             case BLOCKED -> finding + ". Consumers are not affected. " + Advice.of(safety);
             case DOWN, PAUSED -> finding + ". Nothing is confirmed or delivered. " + Advice.of(safety);
         };
+    }
+
+    /** Returns a phrase such as "2 of 3 replicas are in sync". */
+    public String replicasInSync() {
+        return safety.inSync() + " of " + Formats.count(safety.replicas().size(), "replica") + (safety.inSync() == 1 ? " is" : " are") + " in sync";
     }
 
     /** Describes messages that only an absent node has. Empty if there are none or {@link #sentence} covers them. */
@@ -255,20 +313,21 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public NumericCell incoming() {
-        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.PUBLISH);
+        return NumericCell.rate(queue(), MessageStats.Counter.PUBLISH);
     }
 
     public NumericCell delivered() {
-        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.DELIVER_GET);
+        return NumericCell.rate(queue(), MessageStats.Counter.DELIVER_GET);
     }
 
     public NumericCell acked() {
-        return NumericCell.rate(queue().messageStats(), MessageStats.Counter.ACK);
+        return NumericCell.rate(queue(), MessageStats.Counter.ACK);
     }
 
-    public String consumers() {
+    public NumericCell consumers() {
         QueueFigures stats = queue().figures();
-        return Formats.number(stats == null ? null : stats.consumers());
+        Integer count = stats == null ? null : stats.consumers();
+        return NumericCell.of(count == null ? null : Long.valueOf(count));
     }
 
     /** Returns the consumer capacity: the percentage of time in which messages could be delivered immediately. */

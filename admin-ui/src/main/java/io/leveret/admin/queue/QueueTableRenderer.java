@@ -2,9 +2,11 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.safety.ReplicaBadge;
 import io.leveret.admin.web.page.ColumnSelection;
+import io.leveret.admin.web.page.DiagnosisNotice;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.HtmlBuilder;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +33,22 @@ final class QueueTableRenderer {
     private void writeRow(QueueRow row) {
         html.open("tr", "role", "row", "class", row.rowClass());
         writeName(row);
+        if (columns.has("status")) {
+ writeStatus(row);
+ }
         if (showVhosts) {
             openCell("Virtual host", "")
                     .element("span", row.vhost(), "class", "clip", "title", row.vhost())
                     .close();
         }
+        if (columns.has("type")) {
+            openCell("Type", "muted bare").text(row.queue().type()).close();
+        }
         if (columns.has("features")) {
             writeFeatures(row);
+        }
+        if (columns.has("replicas")) {
+            writeReplicas(row);
         }
         if (columns.has("leader")) {
             writeLeader(row.leader());
@@ -46,13 +57,20 @@ final class QueueTableRenderer {
             writeMirrors(row.mirrors());
         }
         if (columns.has("safety")) {
-            writeSafety(row.verdict(), row.verdictNote());
+            Pill verdict = row.verdict();
+ openCell("Safety", "");
+ writePill(new Pill(verdict.kind(), verdict.text(), row.verdictNote())).close();
         }
         if (columns.has("state")) {
             openCell("State", "");
             writePill(row.state()).close();
         }
-        writeNumber("consumers", "Consumers", new QueueRow.NumericCell(row.consumers(), "num"));
+        writeNumbers(row);
+        html.close().text("\n");
+    }
+
+    private void writeNumbers(QueueRow row) {
+        writeNumber("consumers", "Consumers", row.consumers());
         writeNumber("ready", "Ready", row.ready());
         writeNumber("unacked", "Unacked", row.unacked());
         writeNumber("retrying", "Retrying", row.retrying());
@@ -64,15 +82,60 @@ final class QueueTableRenderer {
         if (columns.has("memory")) {
             openCell("Memory", "num").text(row.memory()).close();
         }
-        writeNumber("in", "Incoming /s", row.incoming());
+        writeNumber("trend", "Trend /s", row.trend());
+        writeNumber("in",  "Incoming /s", row.incoming());
         writeNumber("deliver", "Deliver /s", row.delivered());
         writeNumber("ack", "Ack /s", row.acked());
-        html.close().text("\n");
     }
 
     private void writeName(QueueRow row) {
         html.open("th", "scope", "row", "role", "rowheader");
-        html.element("a", row.name(), "href", row.link()).close();
+        html.element("a", row.name(), "href", row.link(), "title", row.name()).close();
+    }
+
+    /** Writes the exceptions: badges, followed by the diagnosis or else by the reason for the safety rating. */
+    private void writeStatus(QueueRow row) {
+        DiagnosisNotice diagnosis = row.diagnosis();
+        String note = diagnosis != null ? diagnosis.text() : row.isSafetyNotable() ? row.verdictNote() : "";
+        html.open("td", "role", "cell", "class", "status", "title", note);
+        row.badges().forEach(badge -> writePill(badge).text(" "));
+        if (!note.isEmpty()) {
+            html.element("span", note, "class", diagnosis == null ? "muted" : "diagnosis is-" + diagnosis.pill().kind());
+        }
+        html.close();
+    }
+
+    /** Writes the leader, the number of in-sync mirrors, and the state of the other mirrors: "rabbit1 +1 rabbit3 down". */
+    private void writeReplicas(QueueRow row) {
+        List<ReplicaBadge> mirrors = row.mirrors();
+        List<ReplicaBadge> others = mirrors.stream().filter(mirror -> !mirror.kind().equals("ok")).toList();
+        String title = row.copies().stream().map(ReplicaBadge::title).collect(Collectors.joining("\n"));
+        html.open("td", "role", "cell", "data-label", "Replicas", "class", "muted bare", "title", title);
+        ReplicaBadge leader = row.leader();
+        if (leader == null) {
+            html.element("span", "no leader", "class", "is-bad");
+        } else {
+            html.element("span", leader.shortNode() + leader.stateSuffix(), "class", leader.stateSuffix().isEmpty() ? "" : "is-" + leader.kind());
+        }
+        int inSync = mirrors.size() - others.size();
+        if (inSync > 0) {
+            html.text(" +" + inSync).element("span", " in sync", "class", "sr");
+        } else if (mirrors.isEmpty()) {
+            html.element("span", " no mirrors", "class", "sr");
+        }
+        if (!others.isEmpty()) {
+            html.text(" · ").element("span", describe(others), "class", "is-" + others.get(0).kind());
+        }
+        html.close();
+    }
+
+    private static String describe(List<ReplicaBadge> mirrors) {
+        ReplicaBadge first = mirrors.get(0);
+        if (mirrors.size() == 1) {
+            return first.shortNode() + first.stateSuffix();
+        }
+        boolean areAlike = mirrors.stream().allMatch(mirror -> mirror.words().equals(first.words()));
+        return mirrors.size() + " " + (areAlike ? first.words() : "not in sync");
     }
 
     private void writeFeatures(QueueRow row) {
@@ -113,16 +176,6 @@ final class QueueTableRenderer {
             html.close();
         }
         html.close().close();
-    }
-
-    private void writeSafety(Pill verdict, String note) {
-        openCell("Safety", "half");
-        // Show the note as a tooltip. The stylesheet displays it in full only in the card layout for small screens.
-        writePill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
-        if (!note.isEmpty()) {
-            html.element("small", note, "class", "muted note");
-        }
-        html.close();
     }
 
     private void writeNumber(String column, String label, QueueRow.NumericCell number) {

@@ -53,6 +53,11 @@ public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
         };
     }
 
+    /** Whether there is a progress or a note to show. */
+    public boolean hasDetails() {
+        return sync() != null || !note().isEmpty();
+    }
+
     public boolean mayCancel() {
         return sync() != null;
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * A coloured label that shows the state of a queue replica. {@code kind} is its CSS class, and {@code words} the state
+ * A label that shows the state of a queue replica. {@code kind} is its CSS class, and {@code words} the state
  * without the node's name, such as "in sync", "syncing 42 %" or "down 12 min".
  */
 public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, String words) {

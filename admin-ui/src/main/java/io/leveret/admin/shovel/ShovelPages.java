@@ -11,6 +11,7 @@ import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.ShovelView;
@@ -71,7 +72,7 @@ class ShovelPages {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
                     Confirmation.of(
-                                    "Delete shovel " + name + " in " + vhost + "?",
+                                    "Delete shovel " + Formats.qualified(name, vhost) + "?",
                                     "It moves no more messages, and History does not keep the passwords of its URIs. "
                                             + "To stop it for a while, pause it.",
                                     "Delete shovel",

@@ -9,6 +9,7 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
@@ -183,24 +184,24 @@ class UserPages {
     private void revoke(String name, Map<String, String> fields, RedirectAttributes flash) {
         String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
-                        "Clear the permission of " + name + " in " + vhost + "?",
+                        "Clear the permission of " + Formats.qualified(name, vhost) + "?",
                         "The user’s clients can no longer use this virtual host.",
                         "Clear permission",
                         returnPath(fields))
                 .requireConfirmed(fields);
         commands.apply(UserMutations.revoke(vhost, name));
-        flash.addFlashAttribute("done", "The permission of " + name + " in " + vhost + " is deleted.");
+        flash.addFlashAttribute("done", "The permission of " + Formats.qualified(name, vhost) + " is deleted.");
     }
 
     private void revokeTopics(String name, Map<String, String> fields, RedirectAttributes flash) {
         String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
-                        "Clear all topic permissions of " + name + " in " + vhost + "?",
+                        "Clear all topic permissions of " + Formats.qualified(name, vhost) + "?",
                         "The user may then use every routing key, at all topic exchanges there.",
                         "Clear topic permissions",
                         returnPath(fields))
                 .requireConfirmed(fields);
         commands.apply(UserMutations.revokeTopics(vhost, name));
-        flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + vhost + " are deleted.");
+        flash.addFlashAttribute("done", "The topic permissions of " + Formats.qualified(name, vhost) + " are deleted.");
     }
 }

@@ -22,7 +22,7 @@ class StandbyPageTest extends WithoutBrowserTest {
 
         assertThat(get("/replication").body())
                 .contains("passive, failing", "cannot connect to &lt;b&gt;", "amqps://site-a", ">active<")
-                .containsSubsequence("Queues of shop", "late", "not complete", "quick", "0.3 s", "1,204");
+                .containsSubsequence("Queues of virtual host shop", "late", "not complete", "quick", "0.3 s", "1,204");
     }
 
     @Test
@@ -34,6 +34,6 @@ class StandbyPageTest extends WithoutBrowserTest {
 
         assertThat(get("/replication").body())
                 .contains("active in both clusters", "is active both here and there")
-                .containsSubsequence("Followers of shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
+                .containsSubsequence("Followers of virtual host shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
     }
 }

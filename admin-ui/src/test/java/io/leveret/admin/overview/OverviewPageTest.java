@@ -50,18 +50,19 @@ class OverviewPageTest extends AdminTest {
     @Test
     void withoutMonitoringTheChartsAreThoseOfTheUsersVhosts() throws Exception {
         ObjectNode overview = (ObjectNode) Json.toTree(Samples.overview());
-        overview.withObject("/queue_totals").set("messages_ready_details", details(4_321, 4_000, 3_000));
+        overview.withObject("/queue_totals").set("messages_ready_details", details(43_210, 4_000, 3_000));
         overview.withObject("/message_stats").put("publish", 3_080).set("publish_details", details(3_080, 3_080, 0));
         NODE.shows(FakeCluster.OVERVIEW_WITH_SAMPLES, overview);
 
         assertThat(PageClient.loggedIn(port, "mgt").get("/?span=1+week").body())
-                .contains("Ready <strong>4,321<", "Publish <strong>77", ">1 hour<")
+                // The axes end above the sampled 43,210 messages, and above the sampled rate of 154 per second.
+.contains(">50 k</text>", ">200</text>", ">1 hour<")
                 .doesNotContain(">1 day<");
         assertThat(NODE.received())
                 .filteredOn(request -> request.target().startsWith("/overview?recent"))
                 .extracting(FakeNode.Received::user)
                 .containsOnly("mgt");
-        assertThat(overview()).contains(">1 day<").doesNotContain("4,321");
+        assertThat(overview()).contains(">1 day<").doesNotContain(">50 k</text>");
     }
 
     /** Samples at intervals of 20 seconds, the newest first. */

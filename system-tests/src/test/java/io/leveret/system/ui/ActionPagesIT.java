@@ -112,7 +112,8 @@ class ActionPagesIT {
                                     .contains("it is drained"));
             assertThat(cluster.get("/api/nodes/" + leader).path("being_drained").asBoolean())
                     .isTrue();
-            operator.clicks("Revive");
+            operator.reads("#health.warn", leader.replace("@localhost", "") + " drained");
+ operator.clicks("Revive");
             operator.reads("main", "accepts clients again");
             cluster.awaitUsable(Cluster.number(leader));
         } finally {

@@ -48,12 +48,13 @@ class PolicyPageIT {
         operator.enters("Value 1", "all");
         operator.reads("#policy-preview", "queue matches, it would apply to all");
         operator.clicks("Add policy");
-        operator.reads(".banner.ok", "ha-all in / is saved");
+        operator.reads(".banner.ok", "ha-all is saved");
         awaitMirrors(cluster, 2);
     }
 
     private static void tryChangesThatLoseSomething(Operator operator) throws IOException {
         operator.opens("/operator-policies");
+ operator.unfolds("Add / update an operator policy");
         operator.enters("Name", "short");
         operator.enters("Pattern", "^ha\\.");
         operator.enters("Key 1", "max-length");
@@ -71,7 +72,7 @@ class PolicyPageIT {
     private static void deleteAndUndo(Operator operator, Cluster cluster) throws IOException {
         operator.opens("/policies?name=ha-all");
         operator.clicks("Delete");
-        operator.reads("main", "Delete policy ha-all in /?", "2 mirrors would be dropped", QUEUE);
+        operator.reads("main", "Delete policy ha-all?", "2 mirrors would be dropped", QUEUE);
         operator.picture("policy-question");
         awaitMirrors(cluster, 2);
         operator.clicks("Delete policy, drop 2 mirrors");

@@ -110,7 +110,7 @@ class SafetyIT {
             operator.logsIn();
             mirrorWithoutSynchronising(operator);
             operator.opens("/policies");
-            operator.reads("#pending-sync", "Policy seed in / leaves mirrors of 1 queue unsynchronised");
+            operator.reads("#pending-sync", "Policy seed leaves mirrors of 1 queue unsynchronised");
             operator.picture("safety-sync-now");
             operator.clicks("Synchronise now");
             operator.reads("main", "Synchronisation has started for 1 queue.");

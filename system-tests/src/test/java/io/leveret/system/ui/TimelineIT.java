@@ -50,13 +50,13 @@ class TimelineIT {
                 String name = "balanced" + i;
                 String form = "do=save&in=%2F&apply-to=all&priority=0&key1=ha-mode&value1=all&type1=String&name=" + name
                         + "&pattern=" + name;
-                assertThat(browser.post("/policies", form)).contains(name + " in / is saved");
+                assertThat(browser.post("/policies", form)).contains(name + " is saved");
                 assertThat(browser.get("/history")).containsOnlyOnce("save policy " + name);
             }
             assertThat(entries()).filteredOn(each -> isVia(each, "page")).hasSize(9);
 
             String deleted = browser.post("/policies", "in=%2F&delete=balanced0&confirmed=yes");
-            assertThat(deleted).contains("balanced0 in / is deleted", ">Undo<");
+            assertThat(deleted).contains("balanced0 is deleted", ">Undo<");
             String id = ofPolicy("balanced0").path("id").asString();
             assertThat(browser.post("/history/" + id + "/undo", "")).contains("is as it was before");
             assertThat(cluster.get("/api/policies/%2F/balanced0").toString()).contains("ha-mode");

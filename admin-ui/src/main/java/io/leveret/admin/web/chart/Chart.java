@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,10 +16,16 @@ import java.util.Locale;
  * @param top the value at the highest grid line
  */
 public record Chart(
-        String id, String title, List<Line> lines, List<String> grid, String middle, String top, Times times) {
+        String id, String title, List<Line> lines, List<String> grid, String middle, String top, Times times, List<Mark> marks) {
 
     /** A line of the chart: its points, split into segments at gaps in time, and its latest value with the unit. */
     public record Line(String name, String css, List<String> segments, String now) {}
+
+    /** Something that happened at a point in time, such as a change of the leader. */
+    public record Event(String name, Instant time) {}
+
+    /** A vertical line for an event. {@code text} has the event's name and time. */
+    public record Mark(String x, String text) {}
 
     /** The labels of the time axis. */
     public record Times(String first, String middle, String last) {}
@@ -33,7 +40,8 @@ public record Chart(
     private static final double RIGHT = 554;
     private static final double TOP = 8;
     private static final double BOTTOM = 140;
-    private static final int GRID_LINES = 4;
+    private static final int GRID_LINES = 2;
+    private static final int MAX_MARKS = 4;
     private static final double[] AXIS_STEPS = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
     private static final DateTimeFormatter SECONDS_FORMAT =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -49,8 +57,8 @@ public record Chart(
     /** A line has a gap where two samples are further apart than this multiple of the average interval. */
     private static final int GAP_FACTOR = 4;
 
-    /** Builds a chart. It is empty if there are fewer than two timestamps. */
-    public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
+    /** Builds a chart, which marks the latest events of its period. It is empty with fewer than two timestamps. */
+    public static Chart of(String id, String title, List<Instant> instants, List<Series> series, List<Event> events) {
         double max = 0;
         for (Series item : series) {
             for (double value : item.values()) {
@@ -66,7 +74,27 @@ public record Chart(
         for (int i = 0; i <= GRID_LINES; i++) {
             grid.add(formatCoord(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
         }
-        return new Chart(id, title, lines, grid, formatAxisLabel(top / 2), formatAxisLabel(top), times(instants));
+        return new Chart(id, title, lines, grid, formatAxisLabel(top / 2), formatAxisLabel(top), times(instants), marks(events, instants));
+    }
+
+    private static List<Mark> marks(List<Event> events, List<Instant> instants) {
+        if (instants.isEmpty()) {
+            return List.of();
+        }
+        long start = instants.get(0).toEpochMilli();
+        long end = instants.get(instants.size() - 1).toEpochMilli();
+        List<Mark> marks = events.stream()
+                .filter(event -> event.time().toEpochMilli() >= start)
+                .sorted(Comparator.comparing(Event::time))
+                .map(event -> new Mark(
+                        formatCoord(x(Math.min(end, event.time().toEpochMilli()), start, end)),
+                        event.name() + " at " + SECONDS_FORMAT.format(event.time())))
+                .toList();
+        return marks.subList(Math.max(0, marks.size() - MAX_MARKS), marks.size());
+    }
+
+    private static double x(long millis, long start, long end) {
+        return LEFT + (RIGHT - LEFT) * (millis - start) / Math.max(1, end - start);
     }
 
     public boolean isEmpty() {
@@ -100,10 +128,10 @@ public record Chart(
             if (isUnknown) {
                 continue;
             }
-            double x = LEFT + (RIGHT - LEFT) * (millis - start) / Math.max(1, end - start);
+            
             double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
             points.append(points.length() == 0 ? "" : " ")
-                    .append(formatCoord(x))
+                    .append(formatCoord(x(millis, start, end)))
                     .append(',')
                     .append(formatCoord(y));
             previousMillis = millis;

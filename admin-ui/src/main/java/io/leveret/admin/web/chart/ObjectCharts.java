@@ -7,12 +7,14 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.MetricHistoryView.Kind;
+import io.leveret.model.view.QueueView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     /** A chart line, with the name of its metric in the HTTP API. */
     private record Metric(String label, String name) {}
 
+    /** The object whose charts are drawn. */
+    private record Subject(Kind kind, String vhost, String name, CurrentValues current, List<Chart.Event> events) {}
+
     /** The number and length of the steps on the time axis. */
     private record TimeAxis(int count, Duration step) {}
 
@@ -59,9 +64,8 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                                 "Queued messages",
                                 "",
                                 new Metric("Ready", "messages_ready"),
-                                new Metric("Total", "messages"),
-                                unacked),
-                        new ChartSpec("Message rates", PER_SECOND, publish, deliver, ack));
+                                unacked, new Metric("Total", "messages")),
+                        new ChartSpec("Message rates", PER_SECOND, new Metric("Incoming", "publish"), deliver, ack));
             case EXCHANGE ->
                 List.of(new ChartSpec(
                         "Message rates", PER_SECOND, new Metric("In", "publish_in"), new Metric("Out", "publish_out")));
@@ -107,28 +111,42 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
      * Fetches the charts from the nodes. The vhost is empty for a cluster-wide object. The caller must have checked
      * access. A failure does not affect the rest of the page.
      */
-    public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
+    public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name, CurrentValues current) {
+        return of(queries, frame, new Subject(kind, vhost, name, current, List.of()), (history, step) -> history);
+    }
+
+    /** Fetches the charts of a queue, which continue across changes of its leader, and mark them. */
+    public static ObjectCharts ofQueue(BrokerQueries queries, PageFrame frame, QueueView queue, QueueChartHistory past) {
+        List<Chart.Event> events = past.leaderChanges(queue).stream()
+                .map(time -> new Chart.Event("New leader", time))
+                .toList();
+        return of(
+                queries,
+                frame,
+                new Subject(Kind.QUEUE, queue.vhost(), queue.name(), CurrentValues.of(queue), events),
+                (history, step) -> past.complete(queue, history, frame.now(), step));
+    }
+
+    private static ObjectCharts of(BrokerQueries queries, PageFrame frame, Subject subject, BiFunction<MetricHistoryView, Duration, MetricHistoryView> completer) {
         String span = AXES_BY_SPAN.containsKey(frame.query().value("span"))
                 ? frame.query().value("span")
                 : TEN_MINUTES;
         TimeAxis axis = Objects.requireNonNull(AXES_BY_SPAN.get(span));
         Duration step = axis.step();
         Duration age = step.multipliedBy(axis.count());
-        List<ChartSpec> specs = specsFor(kind);
-        ControlPath path = ControlPath.of("past", kind.word())
-                .with("vhost", vhost)
-                .with("name", name)
+        List<ChartSpec> specs = specsFor(subject.kind());
+        ControlPath path = ControlPath.of("past", subject.kind().word()).with("vhost", subject.vhost()).with("name", subject.name())
                 .with("levels", metricNames(specs, false))
                 .with("rates", metricNames(specs, true))
                 .with("age", Long.toString(age.toSeconds()))
                 .with("step", Long.toString(step.toSeconds()));
         try {
-            MetricHistoryView history = queries.get(path, MetricHistoryView.class);
+            MetricHistoryView history = completer.apply(queries.get(path, MetricHistoryView.class), step);
             List<Instant> instants = IntStream.rangeClosed(1, axis.count())
                     .mapToObj(i -> frame.now().minus(step.multipliedBy(axis.count() - i)))
                     .toList();
             return new ObjectCharts(
-                    specs.stream().map(spec -> chart(spec, history, instants)).toList(), span, "");
+                    specs.stream().map(spec -> chart(spec, history, instants, subject)).toList(), span, "");
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             return new ObjectCharts(List.of(), span, "The charts cannot be read now: " + e.getMessage());
         }
@@ -147,7 +165,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 .collect(Collectors.joining(","));
     }
 
-    private static Chart chart(ChartSpec spec, MetricHistoryView history, List<Instant> instants) {
+    private static Chart chart(ChartSpec spec, MetricHistoryView history, List<Instant> instants, Subject subject) {
         List<Chart.Series> series = new ArrayList<>();
         boolean hasData = false;
         for (Metric metric : spec.metrics()) {
@@ -158,8 +176,12 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 hasData |= value != null;
                 values.add(value == null ? Double.NaN : value);
             }
+            Double current = subject.current().byMetric().get(metric.name());
+            if (current != null) {
+                values.set(values.size() - 1, current);
+            }
             series.add(new Chart.Series(metric.label(), values, spec.unit()));
         }
-        return Chart.of(spec.metrics().get(0).name(), spec.title(), hasData ? instants : List.of(), series);
+        return Chart.of(spec.metrics().get(0).name(), spec.title(), hasData ? instants : List.of(), series, subject.events());
     }
 }

@@ -1,13 +1,18 @@
 package io.leveret.admin.web.page;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** The user's selection of visible columns for a list, stored in the session. The name column is always visible. */
-public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
+/**
+ * The user's selection of columns for a list, stored in the session. The name column is always visible.
+ *
+ * @param visibleKeys the chosen columns, except those that have nothing to show for the current rows
+ */
+public record ColumnSelection(List<Column> offered, Set<String> chosenKeys, Set<String> visibleKeys) {
     /** An optional column. */
     public record Column(String key, String label, boolean isVisibleByDefault) {}
 
@@ -27,14 +32,11 @@ public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
             return saved;
         }
         List<String> requested = values == null ? List.of("usual") : List.of(values);
-        ColumnSelection selection = new ColumnSelection(
-                offered,
-                offered.stream()
-                        .filter(column -> requested.contains("usual")
-                                ? column.isVisibleByDefault()
-                                : requested.contains(column.key()))
-                        .map(Column::key)
-                        .collect(Collectors.toUnmodifiableSet()));
+        Set<String> chosen = offered.stream()
+                .filter(column -> requested.contains("usual") ? column.isVisibleByDefault() : requested.contains(column.key()))
+                .map(Column::key)
+                .collect(Collectors.toUnmodifiableSet());
+        ColumnSelection selection = new ColumnSelection(offered, chosen, chosen);
         request.getSession().setAttribute(attribute, selection);
         return selection;
     }
@@ -43,8 +45,17 @@ public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
         return visibleKeys.contains(key);
     }
 
-    /** Counts how many of the given space-separated columns are visible, for a heading that spans them. */
-    public long count(String keys) {
-        return Stream.of(keys.split(" ", -1)).filter(visibleKeys::contains).count();
+    public boolean isChosen(String key) {
+        return chosenKeys.contains(key);
+    }
+
+    /** Returns a copy that hides the column unless one of the rows has something to show in it. */
+    public <T> ColumnSelection showIfAny(String key, List<T> rows, Predicate<T> hasContent) {
+        if (rows.stream().anyMatch(hasContent)) {
+            return this;
+        }
+        Set<String> visible = new HashSet<>(visibleKeys);
+        visible.remove(key);
+        return new ColumnSelection(offered, chosenKeys, visible);
     }
 }

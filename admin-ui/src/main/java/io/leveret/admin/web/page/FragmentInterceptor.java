@@ -14,7 +14,7 @@ public final class FragmentInterceptor implements HandlerInterceptor {
 
     private static final String LAYOUT = "fragments/layout";
     /** Ids of the elements that are defined in the shared layout template. */
-    private static final Set<String> LAYOUT_FRAGMENTS = Set.of("health", "alarm-line");
+    private static final Set<String> LAYOUT_FRAGMENTS = Set.of("health", "alarm-line", "passive-line");
 
     private static final Pattern ID = Pattern.compile("[a-z-]{1,40}");
 

@@ -43,8 +43,7 @@ public final class PageFrame {
     record StatusBar(
             String clusterName,
             ClusterState cluster,
-            Pill health,
-            List<String> alarms,
+            HealthSummary health, @Nullable PassiveNotice passive, List<String> alarms,
             List<String> vhosts,
             String answeredBy,
             String version) {}
@@ -72,8 +71,12 @@ public final class PageFrame {
         return bar().cluster();
     }
 
-    public Pill health() {
+    public HealthSummary health() {
         return bar().health();
+    }
+
+    public @Nullable PassiveNotice passive() {
+        return bar().passive();
     }
 
     public List<String> alarms() {

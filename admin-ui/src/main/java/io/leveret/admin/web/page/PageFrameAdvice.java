@@ -1,6 +1,8 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterCache;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
@@ -8,8 +10,10 @@ import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
+import io.leveret.model.view.StandbyView;
 import io.leveret.model.view.Verdict;
 import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -17,6 +21,8 @@ import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +54,8 @@ class PageFrameAdvice implements ClusterCache {
         this.clock = clock;
     }
 
-    private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
+    /** The cached state. {@code diagnosed} has the number of queues with a diagnosis, for each set of visible vhosts. */
+    private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts, List<StandbyView> replicated, Map<Set<String>, Long> diagnosed) {}
 
     /** The number of queues per vhost and safety rating, with the inputs that it was computed from. */
     private record VerdictCache(
@@ -74,15 +81,17 @@ class PageFrameAdvice implements ClusterCache {
 
     private PageFrame.StatusBar bar(SignedInUser user) {
         Health health = health();
+        List<String> vhosts = health.vhosts().stream().filter(user::maySee).toList();
+        long diagnosed = health.diagnosed().computeIfAbsent(Set.copyOf(vhosts), this::countDiagnosed);
         return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
-                healthPill(health.nodes(), user),
+                HealthSummary.of(health.nodes(), visibleVerdicts(health.nodes(), user), diagnosed),
+ PassiveNotice.of(health.replicated(), health.vhosts(), user::maySee),
                 AlarmBanners.of(health.nodes()).stream()
                         .map(AlarmBanners.Banner::title)
                         .toList(),
-                health.vhosts().stream().filter(user::maySee).toList(),
-                health.overview().node(),
+                vhosts, health.overview().node(),
                 health.overview().productVersion());
     }
 
@@ -109,9 +118,27 @@ class PageFrameAdvice implements ClusterCache {
         List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
-        Health health = new Health(clock.millis(), overview, nodes, vhosts);
+        Health health = new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts(), new ConcurrentHashMap<>());
         cachedHealth = health;
         return health;
+    }
+
+    /** Returns the vhosts that are replicated between clusters. A failure must not take every page down with it. */
+    private List<StandbyView> replicatedVhosts() {
+        try {
+            return queries.list(ControlPath.of("standby"), StandbyView.class);
+        } catch (BrokerRefusedException | BrokerUnavailableException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the number of queues with a diagnosis. If it is unknown, the header says nothing about them. */
+    private long countDiagnosed(Set<String> vhosts) {
+        try {
+            return queueList.diagnoses(new DiagnosisQuery(vhosts, 0)).total();
+        } catch (BrokerRefusedException | BrokerUnavailableException e) {
+            return 0;
+        }
     }
 
     @Override
@@ -139,17 +166,10 @@ class PageFrameAdvice implements ClusterCache {
         return cached.verdicts();
     }
 
-    private Pill healthPill(ClusterState nodes, SignedInUser user) {
-        Pill summary = Verdicts.summary(
-                nodes,
-                verdictsByVhost(nodes).entrySet().stream()
-                        .filter(vhost -> user.maySee(vhost.getKey()))
-                        .flatMap(vhost -> vhost.getValue().entrySet().stream())
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum)));
-        int nodeCount = nodes.nodes().size();
-        return new Pill(
-                summary.kind(),
-                (nodeCount - nodes.down().size()) + " of " + nodeCount + " nodes · " + summary.text(),
-                "What is safe");
+    private Map<Verdict, Long> visibleVerdicts(ClusterState nodes, SignedInUser user) {
+        return verdictsByVhost(nodes).entrySet().stream()
+                .filter(vhost -> user.maySee(vhost.getKey()))
+                .flatMap(vhost -> vhost.getValue().entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum));
     }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
 public final class Verdicts {
     private Verdicts() {}
 
-    /** Returns the coloured label for a queue's safety rating. Red means that clients are currently affected. */
+    /** Returns the label for a queue's safety rating. Red means that clients are currently affected. */
     public static Pill pill(Verdict verdict) {
         return switch (verdict) {
             case DOWN -> Pill.of("bad", "Down");

@@ -87,7 +87,13 @@ public final class Formats {
 
     /** Formats a count with its noun, such as {@code 1 queue} or {@code 3 queues}. */
     public static String count(long number, String noun) {
-        return number(number) + " " + (number == 1 ? noun : noun + "s");
+        String plural = noun.endsWith("cy") ? noun.substring(0, noun.length() - 1) + "ies" : noun + "s";
+        return number(number) + " " + (number == 1 ? noun : plural);
+    }
+
+    /** Names an object in a sentence, such as {@code ha in virtual host shop}. The default vhost is omitted. */
+    public static String qualified(String name, String vhost) {
+        return vhost.equals("/") ? name : name + " in virtual host " + vhost;
     }
 
     /** Returns an exchange's display name, which is a placeholder for the nameless default exchange. */

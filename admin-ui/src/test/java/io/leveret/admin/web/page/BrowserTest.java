@@ -9,11 +9,15 @@ import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,6 +47,8 @@ class BrowserTest extends AdminTest {
     private static final Path SCREENSHOTS = Path.of("target/screenshots");
     private static final Dimension WIDE = new Dimension(1400, 1000);
     private static final Dimension NARROW = new Dimension(390, 900);
+
+    private static final String TRANSPARENT = "rgba(0, 0, 0, 0)";
 
     private static ChromeDriver browser;
 
@@ -85,6 +91,7 @@ class BrowserTest extends AdminTest {
     void aPolicyIsAddedWithOneClickAPreviewAndAConfirmation() {
         browser.findElement(By.linkText("Admin")).click();
         await().until(ExpectedConditions.titleIs("Policies · Leveret"));
+        unfold("Add / update a policy");
         button("Two replicas").click();
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=ha-mode]")));
         browser.findElement(By.id("e-name")).sendKeys("two-copies");
@@ -178,20 +185,14 @@ class BrowserTest extends AdminTest {
 
     @Test
     void theFirstQueueIsInTheUpperHalfOfAPhone() {
-        // A window cannot be as narrow as a phone.
-        browser.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", 390, "height", 760, "deviceScaleFactor", 1, "mobile", true));
-        try {
+        onAPhone(() -> {
             browser.get(url("/queues"));
             picture("queues-phone");
             assertThat(browser.findElement(By.cssSelector("#queue-rows tbody tr"))
                             .getRect()
                             .y)
                     .isLessThan(380);
-        } finally {
-            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
-        }
+        });
     }
 
     @Test
@@ -202,10 +203,70 @@ class BrowserTest extends AdminTest {
                         Samples.node(Samples.N1, true),
                         Samples.node(Samples.N2, false),
                         Samples.node(Samples.N3, false)));
+ clearCaches();
+ browser.get(url("/queues?columns=status&columns=leader"));
+        assertThat(background("#queue-rows .copy.leader")).isEqualTo(TRANSPARENT);
+        assertThat(background("#queue-rows .pill.bad")).isNotIn(TRANSPARENT, background(".panel"));
+        assertThat(background("#health")).isEqualTo("rgba(179, 32, 47, 1)");
+    }
+
+    @Test
+    void aHealthyClusterHasNoBadgesAndOneLinePerRow() {
+        List<ReplicaView> replicas = List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2), Samples.inSync(Samples.N3));
+        NODE.shows("/queues", List.of(Samples.queues().get(0), Samples.queue("a.long.name.".repeat(20), 5, replicas, "ha")));
         clearCaches();
-        browser.get(url("/queues"));
-        assertThat(background("#queue-rows .copy.leader")).isEqualTo(background(".panel"));
-        assertThat(background("#queue-rows .pill.bad")).isEqualTo("rgba(161, 29, 43, 1)");
+
+        for (String page : List.of("/queues", "/connections", "/channels", "/exchanges", "/cluster", "/", "/queues/%2F/orders.new")) {
+            browser.get(url(page));
+            assertThat(browser.findElements(By.cssSelector(".pill, .copy, .tag")))
+                    .as(page)
+                    .allSatisfy(label -> assertThat(label.getCssValue("background-color")).isEqualTo(TRANSPARENT));
+            assertThat(browser.findElements(By.cssSelector(".dense tbody tr")))
+                    .as(page)
+                    .allSatisfy(row -> assertThat(row.getSize().height).isLessThan(32));
+        }
+    }
+
+    @Test
+    void aPhoneShowsTheClusterLabelsTheSelectsAndSorts() {
+        onAPhone(() -> {
+            browser.get(url("/queues?every=0&frame=1"));
+            assertThat(browser.findElement(By.id("cluster-name")).getText()).isEqualTo("shop-eu");
+            assertThat(browser.findElements(By.cssSelector(".bar label > span")))
+                    .extracting(WebElement::getText)
+                    .containsExactly("Virtual host", "Refresh");
+            browser.findElement(By.linkText("Ready")).click();
+            await().until(ExpectedConditions.urlContains("sort=ready&dir=desc"));
+            assertThat(browser.findElements(By.cssSelector("#queue-rows tbody th")))
+                    .extracting(WebElement::getText)
+                    .containsExactly("orders.new", "orders.old", "plain");
+        });
+    }
+
+    /** Emulates a phone, because a window cannot be as narrow. */
+    private static void onAPhone(Runnable steps) {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 390, "height", 760, "deviceScaleFactor", 1, "mobile", true));
+        try {
+            steps.run();
+        } finally {
+            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        }
+    }
+
+    private static void unfold(String title) {
+        browser.findElement(By.xpath("//summary[.='" + title + "']")).click();
+    }
+
+    /** Runs axe-core on the open page, and returns the broken rules with their elements. */
+    private static Object accessibilityViolations() throws IOException {
+        try (InputStream axe = BrowserTest.class.getResourceAsStream("/axe.min.js")) {
+            browser.executeScript(new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8));
+        }
+        return browser.executeAsyncScript("""
+                axe.run().then(result => arguments[0](result.violations
+                    .map(rule => rule.id + ': ' + rule.nodes.map(node => node.target).join(', ')).join('; ')))""");
     }
 
     @Test
@@ -214,7 +275,7 @@ class BrowserTest extends AdminTest {
         assertThat(browser.findElements(By.cssSelector(".side [role=group]")))
                 .extracting(group -> group.getAccessibleName() + " "
                         + group.findElements(By.tagName("a")).size())
-                .containsExactly("Access 3", "Configuration 3", "Data transfer 4", "Operations 5");
+                .containsExactly("Access 3", "Configuration 3", "Data transfer 4", "Operations 3");
         assertThat(browser.findElement(By.cssSelector(".bar .where")).getText()).startsWith("Cluster shop-eu");
     }
 
@@ -246,6 +307,7 @@ class BrowserTest extends AdminTest {
     @Test
     void aRefusedFormKeepsTheTypedValues() {
         browser.get(url("/policies"));
+        unfold("Add / update a policy");
         browser.findElement(By.id("e-name")).sendKeys("bad");
         browser.findElement(By.id("e-pat")).sendKeys("^(orders");
         button("HA mode").click();
@@ -266,6 +328,7 @@ class BrowserTest extends AdminTest {
         NODE.on("PUT /vhost-limits/v1/max-queues", request -> FakeNode.empty(204));
         NODE.on("DELETE /vhost-limits/%2F/max-queues", request -> FakeNode.empty(204));
         browser.get(url("/limits"));
+        unfold("Set / update a virtual host’s limit");
         new Select(browser.findElement(By.id("v-o"))).selectByValue("v1");
         new Select(browser.findElement(By.id("v-l"))).selectByVisibleText("max-queues");
         browser.findElement(By.id("v-v")).sendKeys("many");
@@ -302,10 +365,12 @@ class BrowserTest extends AdminTest {
         browser.get(url("/exchanges"));
         browser.findElement(By.linkText("amq.topic")).click();
         await().until(ExpectedConditions.titleIs("amq.topic · Leveret"));
+        unfold("Add a binding");
         browser.findElement(By.id("b-d")).sendKeys("orders.old");
         browser.findElement(By.id("b-a")).sendKeys("x = 5");
         button("Bind").click();
         done("Bound to orders.old.");
+        unfold("Publish message");
         browser.findElement(By.id("p-r")).sendKeys("orders.1");
         browser.findElement(By.id("p-p")).sendKeys("hello");
         button("Publish").click();
@@ -426,7 +491,8 @@ class BrowserTest extends AdminTest {
     }
 
     @Test
-    void everyPageLoadsWithoutErrors() {
+    void everyPageLoadsWithoutErrorsAndIsAccessible() throws IOException {
+ Map<String, Object> violations = new TreeMap<>();
         for (String page : List.of(
                 "",
                 "queues",
@@ -452,9 +518,12 @@ class BrowserTest extends AdminTest {
             assertThat(browser.findElements(By.cssSelector("nav.tabs")))
                     .as(page)
                     .hasSize(1);
-            picture("page-" + (page.isEmpty() ? "overview" : page.replaceAll("[^a-z]+", "-")));
+            violations.put(page, accessibilityViolations());
+ picture("page-" + (page.isEmpty() ? "overview" : page.replaceAll("[^a-z]+", "-")));
         }
-        browser.manage().window().setSize(NARROW);
+        violations.values().removeIf(""::equals);
+ assertThat(violations).isEmpty();
+ browser.manage().window().setSize(NARROW);
         for (String page :
                 List.of("", "queues", "policies", "limits", "connections/c1", "exchanges/%2F/amq.topic", "cluster")) {
             browser.get(url("/" + page));

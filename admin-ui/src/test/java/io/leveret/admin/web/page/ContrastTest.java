@@ -54,7 +54,11 @@ class ContrastTest {
         "ink,warn-soft,4.5",
         "ink,bad-soft,4.5",
         "ink,ok-soft,4.5",
-        "leader-ink,leader,4.5",
+        "warn,surface,4.5",
+ "warn,sunken,4.5",
+ "busy,surface,4.5",
+ "bad,sunken,4.5",
+ "series,surface,3",
         "control,surface,3",
         "control,bg,3"
     })

@@ -36,7 +36,7 @@ class ListsAndChartsTest extends AdminTest {
     @ParameterizedTest
     @CsvSource({
         "/queues,consumers,Consumers,Ready",
-        "/exchanges,type,Type,Features",
+        "/exchanges,type,Type,In /s",
         "/connections,user,User,Node",
         "/channels,confirm,Confirm /s,Mode"
     })
@@ -78,6 +78,9 @@ class ListsAndChartsTest extends AdminTest {
     void aChartHasAGapWhereNothingIsKnown() throws Exception {
         List<Double> received = new ArrayList<>(Collections.nCopies(60, 2_500.0));
         received.set(30, null);
+        ObjectNode connection = (ObjectNode) Json.toTree(Samples.connection("c1", "guest"));
+        connection.remove("send_oct_details");
+        NODE.shows("/connections/c1", connection.set("recv_oct_details", Json.toTree(new Rate(2_500))));
         NODE.shows(
                 "/past/connection?vhost=&name=c1&levels=&rates=recv_oct%2Csend_oct&age=3600&step=60",
                 new MetricHistoryView(Map.of("recv_oct", received)));

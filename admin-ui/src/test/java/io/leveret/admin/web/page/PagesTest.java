@@ -51,7 +51,7 @@ class PagesTest extends WithoutBrowserTest {
         for (String columns : List.of("usual", "leader&columns=consumers&columns=bytes&columns=memory")) {
             String page = get("/queues?columns=" + columns).body();
             assertThat(page)
-                    .contains(">&quot;&gt;&lt;i&gt;</a>", "title=\"&quot;&gt;&lt;i&gt;: leader\"")
+                    .contains(">&quot;&gt;&lt;i&gt;</a>", "title=\"&quot;&gt;&lt;i&gt;: leader")
                     .doesNotContain("<i>");
             assertThat(page.split("role=\"(cell|rowheader)\"", -1)).hasSameSizeAs(page.split("scope=\"col\"", -1));
         }
@@ -139,7 +139,7 @@ class PagesTest extends WithoutBrowserTest {
             delimiter = ';',
             value = {
                 "/connections/c1; Client properties",
-                "/channels/c1%20%281%29; Channel of guest in /",
+                "/channels/c1%20%281%29; user guest · virtual host /",
                 "/exchanges/%2F/amq.topic; orders.#",
                 "/nodes/rabbit1@localhost; Garbage collections",
                 "/cluster; Rebalance queues",
@@ -190,7 +190,7 @@ class PagesTest extends WithoutBrowserTest {
         NODE.on("POST " + target + "/publish", request -> FakeNode.json(200, Map.of("routed", true)));
         String link = link(get("/exchanges").body(), "Exchanges, scrolls sideways");
         String page = get(link).body();
-        assertThat(page).contains("Exchange of type topic in /.");
+        assertThat(page).contains("Exchange · type topic · virtual host /");
         assertThat(link(page, "Bindings from this exchange")).isEqualTo(link);
         assertThat(link(page, "Bindings to this exchange")).isEqualTo(link);
         Map<String, String> fields = hidden(page.substring(page.indexOf("Publish message")));

@@ -149,7 +149,7 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(click(POLICY + confirmation).body()).contains("Save, drop 3 mirrors");
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
         previewFinds("mirrors_dropped", 1);
-        assertThat(page(click(POLICY + confirmation))).contains("Policy p in / is saved.");
+        assertThat(page(click(POLICY + confirmation))).contains("Policy p is saved.");
     }
 
     @Test
@@ -158,7 +158,7 @@ class QuestionsTest extends WithoutBrowserTest {
         String question = click(POLICY + "&do=save").body();
         assertThat(question).contains("Save without a preview");
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
-        assertThat(page(click(POLICY + confirmation(question)))).contains("Policy p in / is saved.");
+        assertThat(page(click(POLICY + confirmation(question)))).contains("Policy p is saved.");
     }
 
     private static String confirmation(String page) {

@@ -179,10 +179,10 @@ class VerdictPagesTest extends WithoutBrowserTest {
                 List.of(Samples.node("rabbit@a", true), Samples.alarmed("rabbit@b"), Samples.node("rabbit@c", true)));
         NODE.shows(
                 "/queues",
-                List.of(Samples.queue("q", 0, List.of(Samples.leader("rabbit@a"), Samples.inSync("rabbit@b")), "ha")));
+                List.of(Samples.queue("q", 0, List.of(Samples.leader("rabbit@a"), Samples.syncing("rabbit@b")), "ha")));
         logIn("guest", "pw");
         assertThat(get("/").body()).contains("If rabbit@c is lost", "Memory alarm on rabbit@b:");
-        assertThat(get("/queues").body()).contains("rabbit@a leads 1", ">rabbit@a</span>", ">rabbit@b<span");
+        assertThat(get("/queues").body()).contains("rabbit@a leads 1", ">rabbit@a</span>", ">rabbit@b syncing");
         assertThat(get("/cluster").body()).contains("<th scope=\"col\">rabbit@c</th>");
     }
 }

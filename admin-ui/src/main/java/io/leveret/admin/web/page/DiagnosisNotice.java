@@ -1,0 +1,33 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.model.view.Diagnosis;
+import io.leveret.model.view.DiagnosisKind;
+
+/** The diagnosis of a queue's message flow, formatted for display. */
+public record DiagnosisNotice(Diagnosis diagnosis) {
+    public Pill pill() {
+        return Pill.of(diagnosis.isCritical() ? "bad" : "warn", diagnosis.label());
+    }
+
+    public String text() {
+        return diagnosis.text();
+    }
+
+    public String rowClass() {
+        return diagnosis.isCritical() ? "lost" : "risk";
+    }
+
+    /** Returns the next step, or an empty string for a kind that a later release has added. */
+    public String advice() {
+        DiagnosisKind kind = DiagnosisKind.of(diagnosis.kind());
+        if (kind == null) {
+            return "";
+        }
+        return switch (kind) {
+            case REDELIVERY_LOOP -> "Look at the first messages. A delivery limit or delayed retries end such a loop.";
+            case STUCK_CONSUMER -> "Check the client. Closing its connection requeues the messages that it holds.";
+            case NO_CONSUMER -> "Start a consumer, or delete the queue if it is no longer needed.";
+            case GROWING -> "Add consumers, raise their prefetch, or publish less.";
+        };
+    }
+}

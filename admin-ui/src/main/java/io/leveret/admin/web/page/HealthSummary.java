@@ -1,0 +1,41 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.NodeView;
+import io.leveret.model.view.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The cluster's health in one line, for the header of every page, and the part of the overview that explains it. */
+public record HealthSummary(Pill pill, String link) {
+    /**
+     * Summarises the nodes and the queues.
+     *
+     * @param verdicts the number of queues per safety rating
+     * @param diagnosed the number of queues that have a diagnosis
+     */
+    static HealthSummary of(ClusterState cluster, Map<Verdict, Long> verdicts, long diagnosed) {
+        Pill safety = Verdicts.summary(cluster, verdicts);
+        List<String> findings = new ArrayList<>();
+        if (diagnosed > 0) {
+            findings.add(Formats.count(diagnosed, "queue") + (diagnosed == 1 ? " needs" : " need") + " attention");
+        }
+        List<NodeView> drained = cluster.nodes().stream()
+                .filter(node -> node.isRunning() && Boolean.TRUE.equals(node.isDrained()))
+                .toList();
+        if (!drained.isEmpty()) {
+            findings.add((drained.size() == 1 ? cluster.shortName(drained.get(0).name()) : Formats.count(drained.size(), "node")) + " drained");
+        }
+        String kind = safety.isNormal() && !findings.isEmpty() ? "warn" : safety.kind();
+        if (findings.isEmpty() || !safety.isNormal()) {
+            findings.add(0, safety.text());
+        }
+        int total = cluster.nodes().size();
+        findings.add(0, total == 1 ? "1 node" : (total - cluster.down().size()) + " of " + total + " nodes");
+        return new HealthSummary(
+                Pill.of(kind, String.join(" · ", findings)),
+                diagnosed > 0 && !kind.equals("bad") ? "/#diagnoses" : "/#safety");
+    }
+}
