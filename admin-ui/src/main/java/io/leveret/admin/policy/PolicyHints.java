@@ -19,6 +19,7 @@ final class PolicyHints {
                     key("Message TTL", PolicyKeys.MESSAGE_TTL),
                     key("Expires", PolicyKeys.EXPIRES),
                     key("Consumer timeout", PolicyKeys.CONSUMER_TIMEOUT),
+                    key("Diagnosis period", PolicyKeys.DIAGNOSIS_PERIOD),
                     key("Max length", PolicyKeys.MAX_LENGTH),
                     key("Max length bytes", PolicyKeys.MAX_LENGTH_BYTES),
                     key("Overflow behaviour", PolicyKeys.OVERFLOW),

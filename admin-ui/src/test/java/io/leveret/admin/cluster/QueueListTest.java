@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.control.DiagnosisQuery;
+import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.view.NamedView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +32,17 @@ class QueueListTest extends AdminTest {
         commands.apply(Mutation.put("cluster name", "", "x", ControlPath.of("cluster-name"), new NamedView("x")));
         assertThat(queues.groups()).hasSize(1);
         queues.clear();
+    }
+
+    @Test
+    void aNodeOfTheLastReleaseLeavesQueuesUnknownInsteadOfFailing() {
+        queues.clear();
+        NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
+        NODE.on("GET /queue-list/values/age", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
+
+        assertThat(queues.diagnoses(new DiagnosisQuery(null, 10)).unknownNodes())
+                .containsExactly(Samples.N1, Samples.N2, Samples.N3);
+        assertThat(queues.values(QueueMeasure.AGE).values()).isEmpty();
     }
 
     @Test

@@ -31,6 +31,9 @@ public final class ListingVerbs {
             "consumer_utilisation",
             "consumers",
             "delayed_retry",
+            "diagnosis",
+            "diagnosis_kind",
+            "diagnosis_severity",
             "disk_reads",
             "disk_writes",
             "durable",
@@ -129,7 +132,8 @@ public final class ListingVerbs {
             "transactional",
             "user",
             "vhost",
-            "node");
+            "node",
+            "user_provided_name");
     private static final Set<String> CONSUMER_COLUMNS = Set.of(
             "queue_name",
             "channel_pid",
@@ -138,7 +142,12 @@ public final class ListingVerbs {
             "prefetch_count",
             "active",
             "activity_status",
-            "arguments");
+            "arguments",
+            "user_provided_name",
+            "messages_unacknowledged",
+            "seconds_since_last_ack",
+            "seconds_without_ack",
+            "stuck");
 
     private ListingVerbs() {}
 
@@ -242,7 +251,7 @@ public final class ListingVerbs {
     }
 
     private static boolean isStatsColumn(String column) {
-        return column.matches("(message|consumer|oldest_message).*|memory|.*_delayed_at");
+        return column.matches("(message|consumer|oldest_message|diagnosis).*|memory|.*_delayed_at");
     }
 
     /** Returns whether a running queue has no statistics, because its leader did not respond within a few seconds. */
@@ -278,6 +287,9 @@ public final class ListingVerbs {
             case "policy", "operator_policy" -> queue.path(column);
             case "disk_reads", "disk_writes" -> ValueFormatter.toNode(0);
             case "paused_until" -> queue.path("pause").path("until");
+            case "diagnosis" -> queue.path("diagnosis").path("text");
+            case "diagnosis_kind" -> queue.path("diagnosis").path("kind");
+            case "diagnosis_severity" -> queue.path("diagnosis").path("severity");
             case "fault" -> ValueFormatter.toNode(replicaProblems(queue));
             case "state" ->
                 ValueFormatter.toNode(
@@ -372,6 +384,7 @@ public final class ListingVerbs {
                     ValueFormatter.toNode(Pids.ofChannel(
                             node,
                             channel.path("connection_details").path("name").asString("")));
+                case "user_provided_name" -> channel.path("connection_details").path(column);
                 default -> channel.path(column);
             };
         });
@@ -397,6 +410,7 @@ public final class ListingVerbs {
                 ValueFormatter.toNode(Pids.ofChannel(
                         consumer.path("channel_details").path("node").asString(""),
                         consumer.path("channel_details").path("name").asString("")));
+            case "user_provided_name" -> consumer.path("channel_details").path(column);
             default -> consumer.path(column);
         });
     }

@@ -16,6 +16,7 @@ public final class Verbs {
                     BrowseVerbs.all(),
                     ConnectionVerbs.all(),
                     DefinitionVerbs.all(),
+                    DiagnosisVerbs.all(),
                     EvalVerbs.all(),
                     FeatureVerbs.all(),
                     FederationVerbs.all(),

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.ClientName;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -64,13 +65,14 @@ final class LocalSource implements Source {
             BridgeSubscriber subscriber = new BridgeSubscriber(sourceListener, isPaused);
             bridgeSubscriber = subscriber;
             SubscriptionOptions options = new SubscriptionOptions(
-                    owner,
-                    plan.consumerTag().isEmpty() ? plan.connectionName() : plan.consumerTag(),
-                    false,
-                    false,
-                    plan.source().prefetch(),
-                    false,
-                    plan.source().consumerArguments());
+                            owner,
+                            plan.consumerTag().isEmpty() ? plan.connectionName() : plan.consumerTag(),
+                            false,
+                            false,
+                            plan.source().prefetch(),
+                            false,
+                            plan.source().consumerArguments())
+                    .withClientName(ClientName.sanitize(plan.connectionName()));
             long backlog = readyCount();
             LocalBroker.await(
                     opened.subscribe(subscriber, options).thenAcceptAsync(subscriber::onSubscribed, broker.executor()));

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of a channel's statistics.
  *
  * @param name the connection's name, followed by the channel number in parentheses
+ * @param clientName the name that the client gave its connection, or null
  * @param uncommitted publishes buffered in the open transaction
  * @param uncommittedAcks settlements buffered in the open transaction
  * @param idleSinceMillis the wall-clock time of the channel's last command
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ChannelStatistics(
         String name,
         String connectionName,
+        @Nullable String clientName,
         int number,
         String vhost,
         String user,

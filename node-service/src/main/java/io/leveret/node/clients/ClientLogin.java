@@ -1,6 +1,7 @@
 package io.leveret.node.clients;
 
 import io.leveret.model.Causes;
+import io.leveret.model.ClientName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessCheck;
@@ -49,6 +50,7 @@ public final class ClientLogin {
     private @Nullable PermissionChecker permissionChecker;
     private final LoginDelay loginDelay;
     private Cancellable expiryTimer = () -> {};
+    private @Nullable String clientName;
     private boolean isReleased;
 
     public enum Rejection {
@@ -190,6 +192,7 @@ public final class ClientLogin {
     }
 
     private void admit(Login login, VirtualHost vhost, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
+        clientName = properties.get("connection_name") instanceof String name ? ClientName.sanitize(name) : null;
         permit = registry.admission().requestConnection(login.user(), vhost.name(), properties, executor);
         await(
                 permit.decision(),
@@ -218,6 +221,7 @@ public final class ClientLogin {
     ConnectionContext createContext(Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate gate) {
         return new ConnectionContext(
                 client.name(),
+                clientName,
                 server.nextOwnerId(),
                 login,
                 vhost.asUser(login.user().value()),

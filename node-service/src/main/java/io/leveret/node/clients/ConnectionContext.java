@@ -9,13 +9,16 @@ import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The state shared by the channels of one open connection. {@code name} is shown in listings, and {@code owner}
+ * The state shared by the channels of one open connection. {@code name} is shown in listings,
+ * {@code clientName} is the sanitized name that the client gave it, if any, and {@code owner}
  * identifies the connection as the owner of exclusive queues. Used on the connection's event loop.
  */
 public record ConnectionContext(
         String name,
+        @Nullable String clientName,
         String owner,
         Login login,
         VirtualHost vhost,

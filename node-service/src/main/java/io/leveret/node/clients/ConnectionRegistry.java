@@ -87,8 +87,12 @@ public final class ConnectionRegistry {
         return queryAll(OpenConnection::channelStatistics);
     }
 
-    /** A connection's name in listings, and its peer address. */
-    public record ConnectionInfo(String name, String peerHost, int peerPort) {}
+    /** A connection's name in listings, its peer address, and the name that its client gave it. */
+    public record ConnectionInfo(
+            String name,
+            String peerHost,
+            int peerPort,
+            @Nullable String clientName) {}
 
     /** Returns the open connections with the given ids, which are those that identify exclusive queue owners. */
     public Map<String, ConnectionInfo> findByOwnerIds(Set<String> ids) {
@@ -100,7 +104,10 @@ public final class ConnectionRegistry {
                     result.put(
                             connection.owner(),
                             new ConnectionInfo(
-                                    connection.name(), remote.getAddress().getHostAddress(), remote.getPort()));
+                                    connection.name(),
+                                    remote.getAddress().getHostAddress(),
+                                    remote.getPort(),
+                                    connection.context().clientName()));
                 }
             }
         }

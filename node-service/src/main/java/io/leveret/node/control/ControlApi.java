@@ -24,6 +24,7 @@ import io.leveret.node.control.resource.bridge.StandbyResource;
 import io.leveret.node.control.resource.broker.BackupResource;
 import io.leveret.node.control.resource.broker.BrowseResource;
 import io.leveret.node.control.resource.broker.ConnectionResource;
+import io.leveret.node.control.resource.broker.DiagnosisResource;
 import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.MessageResource;
 import io.leveret.node.control.resource.broker.MoveResource;
@@ -107,6 +108,7 @@ public final class ControlApi {
         new QueueResource(resources).addTo(routes);
         new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
+        new DiagnosisResource(resources).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new TopologyResource(resources).addTo(routes);
         new MessageResource(resources, clock).addTo(routes);

@@ -43,7 +43,8 @@ final class ChannelReports {
                 channel.unconfirmed(),
                 channel.uncommitted(),
                 channel.uncommittedAcks(),
-                new ConnectionReference(channel.connectionName(), channel.peerHost(), channel.peerPort()),
+                new ConnectionReference(
+                        channel.connectionName(), channel.peerHost(), channel.peerPort(), channel.clientName()),
                 ViewValues.formatTime(channel.idleSinceMillis()),
                 0,
                 channelStats(channel),
@@ -117,7 +118,8 @@ final class ChannelReports {
                 channel.user(),
                 channel.connectionName(),
                 channel.peerHost(),
-                channel.peerPort());
+                channel.peerPort(),
+                channel.clientName());
     }
 
     /** Returns the given channels' traffic to and from a queue. Publishes are listed per channel and exchange. */

@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NamedFeature;
 import io.leveret.model.view.Window;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.clients.ConnectionRegistry;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Provides this node's statistics as API views. Thread-safe. */
@@ -37,6 +39,7 @@ public final class LocalStatistics {
     private final BooleanSupplier isPaused;
     private final Rates rates;
     private final QueueReportCache reportCache;
+    private final QueueDiagnoses diagnoses;
 
     public LocalStatistics(
             NodeInfo nodeInfo,
@@ -44,7 +47,8 @@ public final class LocalStatistics {
             QueueDirectory queues,
             QueueChurn queueChurn,
             NodeClock clock,
-            BooleanSupplier isPaused) {
+            BooleanSupplier isPaused,
+            Supplier<DefinitionsImage> definitions) {
         this.nodeInfo = nodeInfo;
         this.connections = connections;
         this.queues = queues;
@@ -53,6 +57,7 @@ public final class LocalStatistics {
         this.isPaused = isPaused;
         this.rates = new Rates(clock);
         this.reportCache = new QueueReportCache(clock);
+        this.diagnoses = new QueueDiagnoses(definitions, clock);
     }
 
     /**
@@ -71,7 +76,7 @@ public final class LocalStatistics {
             Map<Window.Figures, Window> windows) {
         return new NodeReportBuilder(
                         nodeInfo, connections, queues, queueChurn, clock, isPaused, rates.withWindows(windows))
-                .build(sections, ledQueues, ownerIds, trafficQueue);
+                .build(sections, ledQueues, ownerIds, trafficQueue, diagnoses.diagnoserFor(ledQueues));
     }
 
     /** Clears all rates and historical samples. Totals are kept, because monitoring systems derive rates from them. */
@@ -81,6 +86,10 @@ public final class LocalStatistics {
 
     public NodeInfo nodeInfo() {
         return nodeInfo;
+    }
+
+    public QueueDiagnoses diagnoses() {
+        return diagnoses;
     }
 
     public QueueReportCache queueReportCache() {

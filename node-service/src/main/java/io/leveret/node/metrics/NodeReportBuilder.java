@@ -65,9 +65,10 @@ final class NodeReportBuilder {
             Set<Part> sections,
             Collection<QueueName> ledQueues,
             Set<String> ownerIds,
-            @Nullable QueueName trafficQueue) {
+            @Nullable QueueName trafficQueue,
+            QueueDiagnoses.Diagnoser diagnoser) {
         CompletionStage<@Nullable List<QueueReport>> queueReports =
-                sections.contains(Part.QUEUES) ? queueReports(ledQueues) : nullStage();
+                sections.contains(Part.QUEUES) ? queueReports(ledQueues, diagnoser) : nullStage();
         CompletionStage<@Nullable List<ConnectionStatistics>> openConnections =
                 sections.contains(Part.CONNECTIONS) ? connections.connections().thenApply(list -> list) : nullStage();
         CompletionStage<@Nullable List<ChannelStatistics>> channels =
@@ -123,7 +124,9 @@ final class NodeReportBuilder {
         }
         Map<String, ConnectionReference> references = new HashMap<>();
         owners.forEach((id, connection) -> references.put(
-                id, new ConnectionReference(connection.name(), connection.peerHost(), connection.peerPort())));
+                id,
+                new ConnectionReference(
+                        connection.name(), connection.peerHost(), connection.peerPort(), connection.clientName())));
         return references;
     }
 
@@ -148,13 +151,14 @@ final class NodeReportBuilder {
         return rates.recordNodeCounters(nodeInfo.node(), counts);
     }
 
-    private CompletionStage<@Nullable List<QueueReport>> queueReports(Collection<QueueName> ledQueues) {
+    private CompletionStage<@Nullable List<QueueReport>> queueReports(
+            Collection<QueueName> ledQueues, QueueDiagnoses.Diagnoser diagnoser) {
         List<CompletableFuture<@Nullable QueueReport>> futures = new ArrayList<>();
         for (QueueName name : ledQueues) {
             QueueHandle handle = queues.find(name);
             if (handle != null) {
                 futures.add(handle.statistics()
-                        .thenApply(stats -> stats == null ? null : queueReports.report(name, stats))
+                        .thenApply(stats -> stats == null ? null : queueReports.report(name, stats, diagnoser))
                         // Omit a queue whose statistics are unavailable because its leader is stepping down.
                         .exceptionally(failure -> null)
                         .toCompletableFuture());

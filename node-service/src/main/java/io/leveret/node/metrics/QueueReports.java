@@ -1,6 +1,7 @@
 package io.leveret.node.metrics;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
 import io.leveret.model.view.MessageStats.Counter;
@@ -13,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Converts queue statistics to API views. Thread-safe. */
 final class QueueReports {
@@ -24,13 +26,14 @@ final class QueueReports {
         this.clock = clock;
     }
 
-    QueueReport report(QueueName name, QueueStatistics queue) {
+    QueueReport report(QueueName name, QueueStatistics queue, QueueDiagnoses.Diagnoser diagnoser) {
+        QueueStatistics.Observation observation = queue.observation();
         String id = metricId(name);
         List<ConsumerStatistics> consumers = queue.consumers();
         return new QueueReport(
                 name.vhost().value(),
                 name.value(),
-                queueMetrics(id, queue),
+                queueMetrics(id, queue, observation == null ? null : diagnoser.diagnose(name, observation.flow())),
                 messageStats(id, queue),
                 ViewValues.formatTime(queue.idleSinceMillis()),
                 consumers.stream()
@@ -46,7 +49,8 @@ final class QueueReports {
                         .filter(ConsumerStatistics::isActive)
                         .map(ConsumerStatistics::consumerTag)
                         .toList(),
-                queue.headTimestamp());
+                queue.headTimestamp(),
+                observation == null ? null : ConsumerActivity.of(observation.flow()));
     }
 
     static String metricId(QueueName name) {
@@ -57,7 +61,8 @@ final class QueueReports {
         return queue.consumers().isEmpty() ? 0 : rates.recordAverage(id, "served", queue.consumersKeepUp() ? 1 : 0);
     }
 
-    private QueueFigures queueMetrics(String id, QueueStatistics queue) {
+    private QueueFigures queueMetrics(String id, QueueStatistics queue, @Nullable Diagnosis diagnosis) {
+        QueueStatistics.Observation observation = queue.observation();
         long messages = queue.messages();
         long bytes = queue.readyBytes() + queue.unackedBytes() + queue.retries().bytes();
         Long oldestMillis = queue.oldestMessageMillis();
@@ -91,8 +96,8 @@ final class QueueReports {
                 queue.retries().nextDueMillis(),
                 queue.retries().lastDueMillis(),
                 oldestMillis == null ? null : Math.max(0, clock.currentTimeMillis() - oldestMillis) / 1_000,
-                null,
-                null);
+                diagnosis,
+                observation == null ? null : observation.takenOverAtMillis());
     }
 
     private MessageStats messageStats(String id, QueueStatistics queue) {

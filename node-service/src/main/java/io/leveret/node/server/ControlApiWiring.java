@@ -6,6 +6,7 @@ import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -40,6 +41,7 @@ import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +88,8 @@ final class ControlApiWiring {
                 components.queues,
                 churn,
                 deps.clock(),
-                () -> !deps.store().hasMajority());
+                () -> !deps.store().hasMajority(),
+                deps.store()::image);
         return new ControlContext(
                 deps.store(),
                 deps.voters(),
@@ -288,6 +291,11 @@ final class ControlApiWiring {
         @Override
         public CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue) {
             return QueueTail.read(replicas.replica(queue.incarnation()), queue.epoch());
+        }
+
+        @Override
+        public CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues) {
+            return FlowCollector.collect(replicas, queues);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.leveret.node.stomp;
 
+import io.leveret.model.ClientName;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.auth.Login;
@@ -43,7 +44,8 @@ final class StompConnection extends ClientConnection
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Frame IMPLICIT_CONNECT = new Frame("", Map.of(), new byte[0], 0);
     private static final String BAD_CONNECT = "Bad CONNECT";
-    private static final Map<String, @Nullable Object> CLIENT_PROPERTIES = Map.of("product", "STOMP client");
+    private static final String PRODUCT = "STOMP client";
+    private static final Map<String, @Nullable Object> ANONYMOUS = Map.of("product", PRODUCT);
 
     /** Ends the {@code server} header. Clients such as stomp-php select their dialect by the word "RabbitMQ". */
     private static final String SERVER_COMMENT = " (compatible with RabbitMQ/" + RabbitMq.VERSION + ")";
@@ -59,6 +61,7 @@ final class StompConnection extends ClientConnection
 
     private State state = State.NEW;
     private String mechanism = "PLAIN";
+    private Map<String, @Nullable Object> clientProperties = ANONYMOUS;
     private String requestedVhost = "";
     private ConnectParameters params = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
     private boolean shouldSendConnected;
@@ -178,6 +181,11 @@ final class StompConnection extends ClientConnection
         String passcode = headers.getOrDefault("passcode", defaults == null ? null : defaults.passcode());
         String vhost = frame.headers().getOrDefault("host", config.defaultVhost());
         requestedVhost = vhost;
+        String clientName = ClientName.sanitize(
+                frame.headers().getOrDefault("connection_name", frame.headers().get("client-id")));
+        if (clientName != null) {
+            clientProperties = Map.of("product", PRODUCT, "connection_name", clientName);
+        }
         if (!headers.containsKey("login") && !transport.certificateUser().isEmpty()) {
             mechanism = "EXTERNAL";
             authenticate(transport.certificateUser(), null, vhost);
@@ -195,7 +203,7 @@ final class StompConnection extends ClientConnection
                 refuseLogin(user, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
             } else {
                 String name = ShortString.fits(vhostName) ? vhostName : "";
-                clientLogin.openVhost(login, name, CLIENT_PROPERTIES, vhost -> onAdmitted(login, vhost));
+                clientLogin.openVhost(login, name, clientProperties, vhost -> onAdmitted(login, vhost));
             }
         });
     }
@@ -365,7 +373,7 @@ final class StompConnection extends ClientConnection
     protected ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
         long heartbeatMillis = Math.max(params.sendMillis(), params.receiveMillis());
         return new ConnectionStatistics.NegotiatedParameters(
-                mechanism, CLIENT_PROPERTIES, 1, maxBodyBytes, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
+                mechanism, clientProperties, 1, maxBodyBytes, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ServerLimits;
@@ -248,7 +249,14 @@ class PeersTest {
                 () -> 1,
                 () -> 0,
                 () -> new JournalStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, false));
-        return new LocalStatistics(facts, amqp.connections(), null, new QueueChurn(SELF, () -> 0), clock, () -> false);
+        return new LocalStatistics(
+                facts,
+                amqp.connections(),
+                null,
+                new QueueChurn(SELF, () -> 0),
+                clock,
+                () -> false,
+                () -> DefinitionsImage.EMPTY);
     }
 
     private ClusterView cluster() {

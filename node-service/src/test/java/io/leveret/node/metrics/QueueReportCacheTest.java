@@ -27,7 +27,8 @@ class QueueReportCacheTest {
     private static QueueReport queue(String name, long ready) {
         QueueFigures figures =
                 QueueFigures.of(new OverviewView.QueueTotals(ready, Rate.ZERO, ready, Rate.ZERO, 0, Rate.ZERO));
-        return new QueueReport("/", name, figures, new MessageStats(Map.of()), null, Set.of(), null, List.of(), null);
+        return new QueueReport(
+                "/", name, figures, new MessageStats(Map.of()), null, Set.of(), null, List.of(), null, null);
     }
 
     @Test

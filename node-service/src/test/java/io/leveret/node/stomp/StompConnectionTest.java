@@ -70,6 +70,14 @@ class StompConnectionTest extends StompFixture {
         assertClosedWith(client, words);
     }
 
+    @ParameterizedTest
+    @CsvSource({"connection_name:chat-1", "client-id:chat-1"})
+    void aClientMayNameItsConnection(String header) throws Exception {
+        client(header);
+
+        assertThat(listed().userProvidedName()).isEqualTo("chat-1");
+    }
+
     @Test
     void theServerHeaderNamesTheCompatibleVersionAfterTheProduct() throws Exception {
         StompClient client = socket();

@@ -59,7 +59,9 @@ public enum QueueMeasure {
 
     private static long diagnosisRank(QueueFigures queue) {
         Diagnosis diagnosis = queue.diagnosis();
-        return diagnosis == null ? 0 : DiagnosedQueue.rankOf(diagnosis, Objects.requireNonNullElse(queue.messages(), 0L));
+        return diagnosis == null
+                ? 0
+                : DiagnosedQueue.rankOf(diagnosis, Objects.requireNonNullElse(queue.messages(), 0L));
     }
 
     private static double count(@Nullable QueueFigures queue, Function<QueueFigures, @Nullable Number> getter) {

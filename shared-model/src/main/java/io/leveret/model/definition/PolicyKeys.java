@@ -41,6 +41,9 @@ public final class PolicyKeys {
     public static final String DELAYED_RETRY_MIN = "delayed-retry-min";
     public static final String DELAYED_RETRY_MAX = "delayed-retry-max";
     public static final String DELAYED_RETRY_MULTIPLIER = "delayed-retry-multiplier";
+    /** Milliseconds for which a problem must last before the queue gets a diagnosis. 0 disables diagnoses. */
+    public static final String DIAGNOSIS_PERIOD = "diagnosis-period";
+
     public static final String OVERFLOW = "overflow";
     public static final String QUEUE_MODE = "queue-mode";
     public static final String QUEUE_VERSION = "queue-version";
@@ -91,6 +94,7 @@ public final class PolicyKeys {
                             OVERFLOW,
                             QUEUE_VERSION,
                             TARGET_GROUP_SIZE,
+                            DIAGNOSIS_PERIOD,
                             DELAYED_RETRY_TYPE,
                             DELAYED_RETRY_MIN,
                             DELAYED_RETRY_MAX,

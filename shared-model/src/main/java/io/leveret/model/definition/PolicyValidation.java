@@ -205,6 +205,17 @@ public final class PolicyValidation {
         return error;
     }
 
+    private static void putDiagnosisCheck(Map<String, Check> checks) {
+        put(
+                checks,
+                PolicyKeys.DIAGNOSIS_PERIOD,
+                intAtLeast(0).and(value -> {
+                    long millis = ((Number) value).longValue();
+                    return millis == 0 || (millis >= 1_000 && millis <= 86_400_000);
+                }),
+                " is not a valid diagnosis period: use 1000 to 86400000 milliseconds, or 0 for no diagnoses");
+    }
+
     private static Map<String, Check> generalChecks() {
         Map<String, Check> checks = new LinkedHashMap<>();
         put(checks, PolicyKeys.ALTERNATE_EXCHANGE, isName(), " is not a valid alternate exchange name");
@@ -251,6 +262,7 @@ public final class PolicyValidation {
         put(checks, PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, intAtLeast(0), " is not a valid segment size");
         put(checks, PolicyKeys.STREAM_FILTER_SIZE_BYTES, intAtLeast(0), " is not a valid filter size");
         put(checks, PolicyKeys.CONSUMER_TIMEOUT, intAtLeast(0), " is not a valid consumer timeout");
+        putDiagnosisCheck(checks);
         put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, intAtLeast(1), " is not a valid cluster size");
         put(checks, PolicyKeys.MESSAGE_DEDUPLICATION, Boolean.class::isInstance, " is not true or false");
         put(checks, PolicyKeys.DEDUPLICATION_HEADER, isName(), " is not a valid header name");

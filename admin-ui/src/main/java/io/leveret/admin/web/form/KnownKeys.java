@@ -11,6 +11,7 @@ public final class KnownKeys {
             PolicyKeys.HA_SYNC_BATCH_SIZE,
             PolicyKeys.HA_MIN_IN_SYNC,
             PolicyKeys.CONSUMER_TIMEOUT,
+            PolicyKeys.DIAGNOSIS_PERIOD,
             PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT,
             PolicyKeys.DELAYED_RETRY_MIN,
             PolicyKeys.DELAYED_RETRY_MAX,

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     queues without a retry type
  * @param isDelayQueue whether each message leaves when its delay has elapsed, even from the middle of the queue
  * @param retry null if requeued messages are not delayed
+ * @param diagnosisPeriodMillis how long a problem must last to be diagnosed; 0 disables diagnoses
  */
 public record QueueSettings(
         long maxLength,
@@ -35,14 +37,48 @@ public record QueueSettings(
         boolean isAtLeastOnce,
         long deliveryLimit,
         boolean isDelayQueue,
-        @Nullable DelayedRetry retry) {
+        @Nullable DelayedRetry retry,
+        long diagnosisPeriodMillis) {
     public static final long UNLIMITED = Long.MAX_VALUE;
     /** Delivery limit of a queue that does not count requeues. */
     public static final long NOT_COUNTED = -1;
+    /** Longer than most restarts of a consumer, and than a burst that an operator would call short. */
+    public static final long DEFAULT_DIAGNOSIS_PERIOD_MILLIS = 60_000;
+
     /** The settings of a queue with no arguments or policy. */
     public static final QueueSettings NONE = of(Map.of(), Map.of());
 
     public static final int MAX_PRIORITY = 255;
+
+    /** Creates settings with the default diagnosis period. */
+    public QueueSettings(
+            long maxLength,
+            long maxLengthBytes,
+            Overflow overflow,
+            boolean isSingleActive,
+            int maxPriority,
+            long messageTtlMillis,
+            long expiresMillis,
+            boolean hasDeadLetterExchange,
+            boolean isAtLeastOnce,
+            long deliveryLimit,
+            boolean isDelayQueue,
+            @Nullable DelayedRetry retry) {
+        this(
+                maxLength,
+                maxLengthBytes,
+                overflow,
+                isSingleActive,
+                maxPriority,
+                messageTtlMillis,
+                expiresMillis,
+                hasDeadLetterExchange,
+                isAtLeastOnce,
+                deliveryLimit,
+                isDelayQueue,
+                retry,
+                DEFAULT_DIAGNOSIS_PERIOD_MILLIS);
+    }
 
     /** What happens to publishes when the queue is full. */
     public enum Overflow {
@@ -82,7 +118,8 @@ public record QueueSettings(
                 hasDlx && "at-least-once".equals(strategy),
                 isCounted ? limit("delivery-limit", args, policy) : NOT_COUNTED,
                 type.holdsUntilDue(),
-                DelayedRetry.of(args, policy));
+                DelayedRetry.of(args, policy),
+                longOrDefault(policy.get(PolicyKeys.DIAGNOSIS_PERIOD), DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
     }
 
     private static Overflow overflowOf(@Nullable Object value) {
@@ -115,7 +152,8 @@ public record QueueSettings(
                 isAtLeastOnce,
                 deliveryLimit,
                 isDelayQueue,
-                retry);
+                retry,
+                diagnosisPeriodMillis);
     }
 
     /** Whether a delay or a limit depends on how often a message has been requeued. */

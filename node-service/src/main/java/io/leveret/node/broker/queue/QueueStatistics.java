@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumersKeepUp whether consumers are keeping up: no message is ready, or a consumer could take one now
  * @param oldestMessageMillis the wall-clock time at which the queue accepted its oldest message; null if it is empty,
  *     or the time is unknown
+ * @param observation null if another node leads the queue
  */
 public record QueueStatistics(
         long ready,
@@ -35,7 +37,8 @@ public record QueueStatistics(
         boolean consumersKeepUp,
         List<ConsumerStatistics> consumers,
         @Nullable Long oldestMessageMillis,
-        Retries retries) {
+        Retries retries,
+        @Nullable Observation observation) {
 
     /** Returns the number of messages in any state. */
     public long messages() {
@@ -50,6 +53,9 @@ public record QueueStatistics(
             @Nullable Long lastDueMillis) {
         public static final Retries NONE = new Retries(0, 0, null, null);
     }
+
+    /** @param takenOverAtMillis the wall-clock time at which the leader took over; null if it is the queue's first */
+    public record Observation(FlowSnapshot flow, @Nullable Long takenOverAtMillis) {}
 
     public record ConsumerStatistics(
             String consumerId,

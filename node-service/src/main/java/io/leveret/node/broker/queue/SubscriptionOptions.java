@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a consumer, from basic.consume.
@@ -9,6 +10,7 @@ import java.util.Map;
  * @param isNoAck whether deliveries count as settled when sent
  * @param prefetch maximum number of unsettled deliveries, or 0 for no limit
  * @param isPassive whether messages are delivered only on request, as for basic.get
+ * @param clientName the sanitized name that the client gave its connection, or null
  */
 public record SubscriptionOptions(
         String consumerId,
@@ -18,7 +20,8 @@ public record SubscriptionOptions(
         int prefetch,
         boolean isPassive,
         Map<String, Object> arguments,
-        Purpose purpose) {
+        Purpose purpose,
+        @Nullable String clientName) {
 
     /** Who receives the messages. Only clients are affected by a pause and by delayed retry. */
     public enum Purpose {
@@ -38,16 +41,21 @@ public record SubscriptionOptions(
             int prefetch,
             boolean isPassive,
             Map<String, Object> arguments) {
-        this(consumerId, consumerTag, isNoAck, isExclusive, prefetch, isPassive, arguments, Purpose.CLIENT);
+        this(consumerId, consumerTag, isNoAck, isExclusive, prefetch, isPassive, arguments, Purpose.CLIENT, null);
+    }
+
+    public SubscriptionOptions withClientName(@Nullable String name) {
+        return new SubscriptionOptions(
+                consumerId, consumerTag, isNoAck, isExclusive, prefetch, isPassive, arguments, purpose, name);
     }
 
     public static SubscriptionOptions forInspection() {
-        return new SubscriptionOptions("control", "control", false, false, 0, true, Map.of(), Purpose.INSPECTION);
+        return new SubscriptionOptions("control", "control", false, false, 0, true, Map.of(), Purpose.INSPECTION, null);
     }
 
     /** Returns the options of a move, whose subscription ends when the leader changes. */
     public static SubscriptionOptions forMove() {
         return new SubscriptionOptions(
-                "move", "move", false, false, 0, true, Map.of("x-cancel-on-ha-failover", true), Purpose.MOVE);
+                "move", "move", false, false, 0, true, Map.of("x-cancel-on-ha-failover", true), Purpose.MOVE, null);
     }
 }

@@ -126,14 +126,16 @@ public final class ChannelConsumers implements ConsumerSession.Host {
             throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, error.get());
         }
         SubscriptionOptions options = new SubscriptionOptions(
-                channel.name() + "/" + tag,
-                tag,
-                // A channel prefetch may requeue excess deliveries, so the channel then acks for a no-ack client.
-                request.isNoAck() && channelPrefetch.limit() == 0,
-                request.isExclusive(),
-                request.isNoAck() ? 0 : prefetch,
-                false,
-                request.arguments());
+                        channel.name() + "/" + tag,
+                        tag,
+                        // A channel prefetch may requeue excess deliveries, so the channel then acks for a no-ack
+                        // client.
+                        request.isNoAck() && channelPrefetch.limit() == 0,
+                        request.isExclusive(),
+                        request.isNoAck() ? 0 : prefetch,
+                        false,
+                        request.arguments())
+                .withClientName(context.clientName());
         ConsumerSession session = new ConsumerSession(this, context, channel, queue, options, request.isNoAck());
         consumers.add(session);
         channel.await(
@@ -219,7 +221,8 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         GetSession session = new GetSession(
                 context.executor(), this::isTransactional, queue, countsOf(queue), isNoAck, () -> gets.remove(key));
         SubscriptionOptions options = new SubscriptionOptions(
-                channel.name() + "/get" + (isNoAck ? "/no-ack" : ""), "", isNoAck, false, 0, true, Map.of());
+                        channel.name() + "/get" + (isNoAck ? "/no-ack" : ""), "", isNoAck, false, 0, true, Map.of())
+                .withClientName(context.clientName());
         channel.await(
                 queue.subscribe(session, options),
                 subscription -> {

@@ -88,6 +88,7 @@ public final class OpenChannel {
         return new ChannelStatistics(
                 channel.name(),
                 context.name(),
+                context.clientName(),
                 channel.number(),
                 context.vhost().name().value(),
                 context.login().user().value(),

@@ -243,7 +243,8 @@ sealed interface LeaderQuery<T> {
                     values[18] != 0,
                     consumers,
                     in.hasRemaining() ? decodeTime(in.getLong()) : null,
-                    in.hasRemaining() ? readRetries(in) : Retries.NONE);
+                    in.hasRemaining() ? readRetries(in) : Retries.NONE,
+                    null);
         }
 
         private static void writeString(ByteBuffer out, String text) {

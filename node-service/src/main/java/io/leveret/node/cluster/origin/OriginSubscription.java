@@ -127,7 +127,8 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
                         0,
                         true,
                         Map.of(),
-                        options.purpose())
+                        options.purpose(),
+                        options.clientName())
                 : options;
     }
 

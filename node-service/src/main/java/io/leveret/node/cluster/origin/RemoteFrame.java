@@ -14,6 +14,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,9 @@ final class RemoteFrame {
 
     /** The position of the two bits for a subscription's purpose, which older releases ignore. */
     private static final int PURPOSE_SHIFT = 5;
+
+    /** Older releases ignore the flag and the name, and are never sent a claim, which follows it. */
+    private static final int HAS_CLIENT_NAME = 128;
 
     private static final int IS_PERSISTENT = 1;
     private static final int IS_FLAGGED = 2;
@@ -130,16 +134,22 @@ final class RemoteFrame {
         }
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
         byte[] tag = options.consumerTag().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = allocate(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length + claim.length());
+        byte[] name = Objects.requireNonNullElse(options.clientName(), "").getBytes(StandardCharsets.UTF_8);
+        ByteBuffer out = allocate(
+                SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 6 + id.length + tag.length + name.length + claim.length());
         out.putLong(incarnation).putLong(epoch);
         out.put((byte) ((options.isNoAck() ? 1 : 0)
                 | (options.isExclusive() ? 2 : 0)
                 | (options.isPassive() ? 4 : 0)
                 | (request.needsMessageIds() ? NEEDS_MESSAGE_IDS : 0)
                 | (request.claim() != null ? HAS_CLAIM : 0)
+                | (name.length > 0 ? HAS_CLIENT_NAME : 0)
                 | options.purpose().ordinal() << PURPOSE_SHIFT));
         out.putInt(options.prefetch()).putInt(priority(options.arguments()));
-        return writeString(writeString(out, id), tag).put(claim.view()).flip();
+        writeString(writeString(out, id), tag);
+        return (name.length > 0 ? writeString(out, name) : out)
+                .put(claim.view())
+                .flip();
     }
 
     private static int priority(Map<String, Object> arguments) {
@@ -158,10 +168,11 @@ final class RemoteFrame {
         int priority = in.getInt();
         String id = readString(in);
         String tag = readString(in);
+        String name = (flags & HAS_CLIENT_NAME) != 0 ? readString(in) : null;
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
         Purpose purpose = byOrdinal(PURPOSES, flags >> PURPOSE_SHIFT & 3);
         SubscriptionOptions options = new SubscriptionOptions(
-                id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments, purpose);
+                id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments, purpose, name);
         Claim claim = (flags & HAS_CLAIM) != 0 ? Claim.read(new RecordReader(readBytes(in, in.remaining()))) : null;
         return new SubscribeRequest(options, (flags & NEEDS_MESSAGE_IDS) != 0, claim);
     }

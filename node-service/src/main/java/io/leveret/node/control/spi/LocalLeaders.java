@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.browse.QueueReader;
+import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
@@ -12,6 +13,7 @@ import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +47,9 @@ public interface LocalLeaders {
 
     /** Returns the newest messages, oldest first, without consuming them. Fails if this node is not the leader. */
     CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue);
+
+    /** Returns the input for a diagnosis of each of the queues that this node leads, unless it is empty. */
+    CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues);
 
     /** Returns the event loop of the queue's local replica, or null if there is none. */
     @Nullable

@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -219,6 +220,19 @@ public final class ClusterView {
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
         return gather(local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
+    }
+
+    /** Like {@link #queryAll}, but computes the local result on the calling thread while the others compute theirs. */
+    public <T> List<T> queryAllBlocking(Supplier<T> local, String path, Object request, Class<T> type) {
+        byte[] body = Json.toBytes(request);
+        List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
+        otherLiveNodes()
+                .forEach(node ->
+                        futures.add(query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type))));
+        futures.add(0, CompletableFuture.completedFuture(local.get()));
+        return awaitResponses(futures, REPORT_TIMEOUT_MILLIS).stream()
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Sends a read-only request. Completes with null unless the response has status 200. */

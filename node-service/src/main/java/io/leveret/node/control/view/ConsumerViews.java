@@ -2,11 +2,13 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.view.ConsumerView;
+import io.leveret.node.metrics.ConsumerActivity;
 import io.leveret.node.metrics.ConsumerReport;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Builds the API's consumer views by combining channel data with the state reported by the queues. */
 public final class ConsumerViews {
@@ -31,9 +33,8 @@ public final class ConsumerViews {
         boolean isActive = queue == null
                 || queue.activeConsumers().isEmpty()
                 || queue.activeConsumers().contains(consumer.consumerId());
-        if (!isSingleActive && isActive) {
-            return view;
-        }
+        Map<String, ConsumerActivity> activities = queue == null ? null : queue.activity();
+        ConsumerActivity activity = activities == null ? null : activities.get(consumer.consumerId());
         return new ConsumerView(
                 view.tag(),
                 view.queue(),
@@ -41,9 +42,13 @@ public final class ConsumerViews {
                 view.isAckRequired(),
                 view.isExclusive(),
                 isActive,
-                isActive ? "single_active" : isSingleActive ? "waiting" : "up",
+                !isSingleActive ? "up" : isActive ? "single_active" : "waiting",
                 view.prefetch(),
                 view.arguments(),
-                view.timeoutMillis());
+                view.timeoutMillis(),
+                activity == null ? null : activity.unacked(),
+                activity == null ? null : activity.lastAckSeconds(),
+                activity == null ? null : activity.heldSeconds(),
+                (activity != null && activity.isStuck()) ? Boolean.TRUE : null);
     }
 }

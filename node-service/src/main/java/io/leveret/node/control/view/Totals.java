@@ -98,6 +98,7 @@ public final class Totals {
                         Set.of(),
                         null,
                         List.of(),
+                        null,
                         null)));
         return sums;
     }

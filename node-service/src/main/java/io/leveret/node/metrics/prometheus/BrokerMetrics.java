@@ -14,6 +14,7 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.crosscluster.ReplicationLinks;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.metrics.LocalStatistics;
+import io.leveret.node.metrics.QueueDiagnoses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,6 +71,8 @@ public final class BrokerMetrics {
         var replicaStats = replicas.collectStatistics().toCompletableFuture();
         CompletableFuture.allOf(connections, channels, replicaStats).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         ClusterImage image = store.cluster();
+        QueueDiagnoses.Diagnoser diagnoser =
+                localStats.diagnoses().diagnoserFor(image.placements().keySet());
         List<QueueMetricsSnapshot> queues = new ArrayList<>();
         Map<QueueName, Long> abandoned = new HashMap<>();
         for (ReplicaStatistics replica : replicaStats.join()) {
@@ -81,8 +84,13 @@ public final class BrokerMetrics {
             QueueStatistics stats = replica.statistics();
             ReplicationStatus status = replica.status();
             if (stats != null && status != null) {
+                QueueStatistics.Observation observation = stats.observation();
                 queues.add(new QueueMetricsSnapshot(
-                        placement, stats, status, localStats.consumerCapacity(placement.queue(), stats)));
+                        placement,
+                        stats,
+                        status,
+                        localStats.consumerCapacity(placement.queue(), stats),
+                        observation == null ? null : diagnoser.diagnose(placement.queue(), observation.flow())));
             } else if (placement.isAbandoned(store.localNode())) {
                 abandoned.put(placement.queue(), replica.messageCount());
             }

@@ -1,5 +1,6 @@
 package io.leveret.node.metrics.prometheus;
 
+import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.clients.ClientTotals;
 import io.leveret.node.clients.ClientTotals.Total;
@@ -64,7 +65,18 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         "Time since the queue accepted its oldest message",
                         queue -> queue.oldestAgeSeconds(scrape.timeMillis()),
                         Math::max);
+        writeDiagnoses(queues, out.general());
         writeDeadLetters(out.general());
+    }
+
+    private static void writeDiagnoses(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
+        out.labelled(List.of(DiagnosisKind.values()), kind -> Labels.of("kind", kind.word()))
+                .gauge(
+                        "leveret_queues_diagnosed",
+                        "Queues that this node leads whose flow of messages has a problem",
+                        kind -> queues.stream()
+                                .filter(queue -> queue.hasDiagnosis(kind))
+                                .count());
     }
 
     private static void writeDetails(MetricsWriter.Rows<QueueMetricsSnapshot> queues) {

@@ -1,16 +1,27 @@
 package io.leveret.node.metrics.prometheus;
 
+import io.leveret.model.view.Diagnosis;
+import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the statistics of a queue that this node leads. {@code consumerCapacity} is the fraction of time in
  * which no message waited for a consumer.
  */
 record QueueMetricsSnapshot(
-        QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {
+        QueuePlacement placement,
+        QueueStatistics stats,
+        ReplicationStatus replication,
+        double consumerCapacity,
+        @Nullable Diagnosis diagnosis) {
+    boolean hasDiagnosis(DiagnosisKind kind) {
+        return diagnosis != null && diagnosis.kind().equals(kind.word());
+    }
+
     String vhost() {
         return placement.queue().vhost().value();
     }

@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.Claim;
+import io.leveret.node.broker.queue.core.UnsettledDeliveries;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -114,7 +118,8 @@ class RemoteFrameTest {
                 true,
                 List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)),
                 19L,
-                new QueueStatistics.Retries(20, 21, 22L, 23L));
+                new QueueStatistics.Retries(20, 21, 22L, 23L),
+                null);
         assertThat(new LeaderQuery.Statistics().decodeResponse(new LeaderQuery.Statistics().encodeResponse(statistics)))
                 .isEqualTo(statistics);
 
@@ -123,6 +128,26 @@ class RemoteFrameTest {
                 new LeaderQuery.Statistics().decodeResponse(encoded.limit(encoded.limit() - 5 * Long.BYTES));
         assertThat(ofOlderRelease.oldestMessageMillis()).isNull();
         assertThat(ofOlderRelease.retries()).isEqualTo(QueueStatistics.Retries.NONE);
+    }
+
+    @Test
+    void aClientNamePrecedesTheClaim() {
+        SubscriptionOptions options =
+                new SubscriptionOptions("id", "tag", false, false, 1, false, Map.of()).withClientName("mailer-é");
+        Claim claim = new Claim(
+                7,
+                true,
+                new UnsettledDeliveries(),
+                IdRangeSet.of(new MessageId(1, 1)),
+                IdRangeSet.of(new MessageId(1, 1)),
+                List.of());
+        ByteBuffer frame = RemoteFrame.subscribe(1, 2, 3, new RemoteFrame.SubscribeRequest(options, false, claim));
+
+        RemoteFrame.SubscribeRequest read =
+                RemoteFrame.readSubscribeRequest(frame.position(RemoteFrame.HEAD_BYTES + 16));
+
+        assertThat(read.options()).isEqualTo(options);
+        assertThat(read.claim().lastNumber()).isEqualTo(7);
     }
 
     @Test

@@ -40,6 +40,7 @@ final class DeliveryLoop {
     private final DeliveryCounter deliveryCounter;
     private final ClaimHandler claims;
     private final DeliveryGate gate;
+    private final FlowObserver flow;
     private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
     private final Runnable turnTask = this::runTurn;
@@ -68,12 +69,14 @@ final class DeliveryLoop {
         deliveryCounter = components.deliveryCounter;
         claims = components.claims;
         gate = components.gate;
+        flow = components.flow;
         lastPublished = deps.inheritance().lastId();
         lastTurnMillis = clock.currentTimeMillis();
     }
 
     void setServing(boolean serving) {
         isServing = serving;
+        flow.setServing(serving);
     }
 
     boolean isClosed() {
@@ -203,6 +206,7 @@ final class DeliveryLoop {
         }
         subscriptionsToFlush.clear();
         readAhead.endTurn(!isTurnRequested);
+        flow.update();
         isInTurn = false;
         if (isTurnRequested && !isTurnScheduled) {
             isTurnScheduled = true;
@@ -292,6 +296,7 @@ final class DeliveryLoop {
         }
         gate.onDelivered(epoch, index);
         counters.recordDelivery(subscription.options(), isRedelivered);
+        flow.beforeDelivery(subscription);
         if (subscription.options().isNoAck()) {
             settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
         }

@@ -17,6 +17,7 @@ final class LeaderComponents {
     final RetryScheduler retries;
     final ConsumerRegistry consumers;
     final QueueExpiry expiry;
+    final FlowObserver flow;
     final SettlementHandler settlements;
     final ClaimHandler claims;
     final DeliveryGate gate;
@@ -43,7 +44,8 @@ final class LeaderComponents {
         retries = new RetryScheduler(deps, readySet, remover, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry(settings.isSingleActive());
         expiry = new QueueExpiry(executor, deps.clock(), this::isUnused, deps.deletionListener()::onExpired);
-        settlements = new SettlementHandler(retries, settleBatch, remover, deliveryCounter, counters);
+        flow = new FlowObserver(deps, consumers, counters);
+        settlements = new SettlementHandler(retries, settleBatch, remover, deliveryCounter, counters, flow);
         claims = new ClaimHandler(deps, readySet, consumers, settlements);
         gate = new DeliveryGate(deps, readySet, demand);
         configure(settings);
@@ -58,6 +60,7 @@ final class LeaderComponents {
         deliveryCounter.configure(settings);
         retries.configure(settings);
         settlements.configure(settings);
+        flow.configure(settings);
         expiry.configure(settings.expiresMillis());
         consumers.setSingleActive(settings.isSingleActive());
     }

@@ -17,10 +17,10 @@ final class QueueCounters {
     QueueStatistics toStatistics(
             QueueCounts counts,
             QueueState state,
-            long pendingDeadLetters,
             long lastUsedMillis,
             ConsumerRegistry consumers,
-            QueueStatistics.Retries retries) {
+            QueueStatistics.Retries retries,
+            QueueStatistics.Observation observation) {
         LiveMessages live = state.live();
         LiveMessage oldest = live.first();
         return new QueueStatistics(
@@ -31,7 +31,7 @@ final class QueueCounters {
                 live.residentCount(),
                 live.residentBytes(),
                 live.persistentCount(),
-                pendingDeadLetters,
+                observation.flow().backlog().deadLettering(),
                 live.persistentBytes(),
                 published,
                 delivered,
@@ -45,7 +45,8 @@ final class QueueCounters {
                 counts.ready() == 0 || consumers.scheduler().hasNext(),
                 consumers.statistics(),
                 oldest == null ? null : state.acceptedAtMillis(oldest.id()),
-                retries);
+                retries,
+                observation);
     }
 
     void recordDelivery(SubscriptionOptions options, boolean isRedelivered) {

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -52,6 +53,7 @@ public final class QueueLeader {
     private final AcceptTimeSampler acceptTimes;
     private final DeliveryLoop loop;
     private final SubscriptionHandler subscriptionHandler;
+    private final @Nullable Long takenOverAtMillis;
     private QueueSettings settings;
 
     public QueueLeader(LeaderDependencies deps, QueueSettings settings) {
@@ -72,6 +74,9 @@ public final class QueueLeader {
         acceptTimes = new AcceptTimeSampler(deps.clock(), live);
         loop = new DeliveryLoop(deps, components);
         subscriptionHandler = new SubscriptionHandler(components, loop, deps.deletionListener());
+        takenOverAtMillis = deps.inheritance().lastId().equals(MessageId.ZERO)
+                ? null
+                : deps.clock().currentTimeMillis();
         this.settings = settings;
     }
 
@@ -241,6 +246,7 @@ public final class QueueLeader {
         consumers.checkExclusivity(options);
         SubscriptionState subscription = new SubscriptionState(subscriptionHandler, executor, subscriber, options);
         consumers.add(subscription);
+        components.flow.onSubscribed(subscription);
         if (claim != null) {
             claims.apply(subscription, claim);
         }
@@ -377,6 +383,7 @@ public final class QueueLeader {
             components.deliveryCounter.flush();
             log.append(new QueueEvent.Purged(readySet.queuedIds()));
             components.retries.compact();
+            components.flow.update();
         }
         keys.clear();
         return count;
@@ -422,7 +429,17 @@ public final class QueueLeader {
         executor.assertInExecutor();
         QueueCounts counts = flushAndCount();
         return components.counters.toStatistics(
-                counts, state, deadLetters.count(), loop.lastTurnMillis(), consumers, components.retries.statistics());
+                counts, state, loop.lastTurnMillis(), consumers, components.retries.statistics(), observation());
+    }
+
+    private QueueStatistics.Observation observation() {
+        return new QueueStatistics.Observation(components.flow.snapshot(deadLetters.count()), takenOverAtMillis);
+    }
+
+    /** Returns the input for a diagnosis, or null if the queue is empty. Cheaper than {@link #statistics}. */
+    public @Nullable FlowSnapshot flow() {
+        executor.assertInExecutor();
+        return live.count() == 0 ? null : components.flow.snapshot(deadLetters.count());
     }
 
     /** Lets no message leave until {@link #startServing}, because another node may have become the leader. */

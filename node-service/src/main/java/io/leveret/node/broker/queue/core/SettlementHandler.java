@@ -19,6 +19,7 @@ final class SettlementHandler {
     private final MessageRemover remover;
     private final DeliveryCounter deliveryCounter;
     private final QueueCounters counters;
+    private final FlowObserver flow;
     /** The subscriptions that have requested a report since the last commit. */
     private final List<SubscriptionState> newReports = new ArrayList<>(0);
 
@@ -32,12 +33,14 @@ final class SettlementHandler {
             SettleBatch settleBatch,
             MessageRemover remover,
             DeliveryCounter deliveryCounter,
-            QueueCounters counters) {
+            QueueCounters counters,
+            FlowObserver flow) {
         this.retries = retries;
         this.settleBatch = settleBatch;
         this.remover = remover;
         this.deliveryCounter = deliveryCounter;
         this.counters = counters;
+        this.flow = flow;
     }
 
     void configure(QueueSettings settings) {
@@ -48,13 +51,21 @@ final class SettlementHandler {
     void settle(SubscriptionState subscription, long from, long to, Settlement settlement) {
         UnsettledDeliveries deliveries = subscription.deliveries();
         Purpose purpose = subscription.options().purpose();
+        int heldBefore = deliveries.count();
         for (int slot = deliveries.slotOf(from); slot < deliveries.end() && deliveries.number(slot) <= to; slot++) {
             if (deliveries.isUnsettled(slot)) {
                 settle(deliveries.epoch(slot), deliveries.index(slot), settlement, purpose);
+                if (settlement.isRequeue()) {
+                    flow.onRequeued(
+                            subscription.options(), new MessageId(deliveries.epoch(slot), deliveries.index(slot)));
+                }
                 deliveries.settle(slot);
             }
         }
         deliveries.trim();
+        if (deliveries.count() < heldBefore) {
+            flow.onSettled(subscription, settlement);
+        }
     }
 
     /** Settles an unacked message. */

@@ -38,6 +38,7 @@ final class SubscriptionState implements LeaderSubscription {
     private final boolean isSameLoop;
     private final int priority;
     private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
+    private final AckHistory acks = new AckHistory();
 
     /** Whether the consumer is in the delivery scheduler's round-robin rotation. Set by the scheduler. */
     boolean isInRotation;
@@ -107,6 +108,10 @@ final class SubscriptionState implements LeaderSubscription {
 
     UnsettledDeliveries deliveries() {
         return unsettled;
+    }
+
+    AckHistory acks() {
+        return acks;
     }
 
     /** Whether neither cancel nor close has been called. */

@@ -3,9 +3,11 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
+import io.leveret.model.control.QueueNames;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.ConsumerView;
+import io.leveret.model.view.ConsumerView.QueueReference;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -17,6 +19,7 @@ import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ConsumerViews;
 import io.leveret.node.control.view.QueueViews;
+import io.leveret.node.metrics.ConsumerReport;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import java.util.List;
@@ -43,11 +46,7 @@ public final class ConnectionResource {
                 .add("GET", "connections/{connection}/channels", this::channelsOfConnection)
                 .add("GET", "vhosts/{vhost}/connections", this::connectionsOfVhost)
                 .add("GET", "vhosts/{vhost}/channels", this::channelsOfVhost)
-                .add(
-                        "GET",
-                        "channels",
-                        request ->
-                                HandlerResponse.ok(listWithSamples(request, selection -> channels(false, selection))))
+                .add("GET", "channels", request -> HandlerResponse.ok(listWithSamples(request, this::channels)))
                 .add("GET", "channels/{channel}", this::getChannel)
                 .add("GET", "consumers", request -> HandlerResponse.ok(consumers()))
                 .add("GET", "consumers/{vhost}", this::consumersOfVhost)
@@ -118,25 +117,9 @@ public final class ConnectionResource {
         return HandlerResponse.noContent();
     }
 
-    private List<ChannelView> channels(boolean includeConsumers, Selection selection) {
-        List<NodeReport> reports = resources
-                .cluster()
-                .reports(includeConsumers ? Set.of(Part.CHANNELS, Part.DETAILS) : Set.of(Part.CHANNELS), selection);
-        List<ChannelView> channels = OverviewResource.flatten(reports, NodeReport::channels);
-        if (!includeConsumers) {
-            return channels;
-        }
-        Map<String, List<ConsumerView>> consumers =
-                ConsumerViews.of(
-                                reports,
-                                new QueueViews(
-                                        resources.cluster(), resources.store().cluster(), List.of()))
-                        .stream()
-                        .collect(Collectors.groupingBy(
-                                consumer -> consumer.channel().name()));
-        return channels.stream()
-                .map(channel -> withConsumers(channel, consumers.getOrDefault(channel.name(), List.of())))
-                .toList();
+    private List<ChannelView> channels(Selection selection) {
+        return OverviewResource.flatten(
+                resources.cluster().reports(Set.of(Part.CHANNELS), selection), NodeReport::channels);
     }
 
     private static ChannelView withConsumers(ChannelView channel, List<ConsumerView> consumers) {
@@ -166,22 +149,43 @@ public final class ConnectionResource {
     }
 
     private HandlerResponse getChannel(ControlRequest request) {
-        return HandlerResponse.ok(channels(true, Selection.ALL.withSamples(request)).stream()
-                .filter(channel -> channel.name().equals(request.pathParam("channel")))
+        String name = request.pathParam("channel");
+        ClusterView cluster = resources.cluster();
+        List<NodeReport> reports =
+                cluster.reports(Set.of(Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
+        ChannelView channel = OverviewResource.flatten(reports, NodeReport::channels).stream()
+                .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
-                .orElseThrow(ControlApiException::notFound));
+                .orElseThrow(ControlApiException::notFound);
+        Map<String, List<String>> queues = OverviewResource.flatten(reports, NodeReport::consumers).stream()
+                .map(ConsumerReport::view)
+                .filter(consumer -> consumer.channel().name().equals(name))
+                .map(ConsumerView::queue)
+                .distinct()
+                .collect(Collectors.groupingBy(
+                        QueueReference::vhost, Collectors.mapping(QueueReference::name, Collectors.toList())));
+        List<NodeReport> leaders =
+                queues.isEmpty() ? List.of() : QueueListResource.reports(cluster, new QueueNames(queues));
+        return HandlerResponse.ok(withConsumers(
+                channel,
+                ConsumerViews.of(
+                                reports,
+                                new QueueViews(cluster, resources.store().cluster(), leaders))
+                        .stream()
+                        .filter(consumer -> consumer.channel().name().equals(name))
+                        .toList()));
     }
 
     private HandlerResponse channelsOfConnection(ControlRequest request) {
         requireConnection(request);
-        return HandlerResponse.ok(channels(false, Selection.ALL).stream()
+        return HandlerResponse.ok(channels(Selection.ALL).stream()
                 .filter(channel -> channel.connection().name().equals(request.pathParam("connection")))
                 .toList());
     }
 
     private HandlerResponse channelsOfVhost(ControlRequest request) {
         resources.requireVhost(request.vhost());
-        return HandlerResponse.ok(channels(false, Selection.ALL).stream()
+        return HandlerResponse.ok(channels(Selection.ALL).stream()
                 .filter(channel -> channel.vhost().equals(request.pathParam("vhost")))
                 .toList());
     }

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueSample;
 import io.leveret.model.control.QueueValues;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -30,6 +31,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Serves the UI's queue list as three small responses, from which the admin server assembles any page: all queue names
@@ -49,6 +52,11 @@ public final class QueueListResource {
                         "queue-list/values/{measure}",
                         request -> HandlerResponse.ok(values(resources.cluster(), measure(request))))
                 .add("POST", "queue-list/rows", this::rows)
+                .add("GET", "queue-list/samples", request -> HandlerResponse.ok(samples(resources.cluster())))
+                .add(
+                        "POST",
+                        "node/queue-list/samples",
+                        request -> HandlerResponse.ok(Await.result(localSamples(resources.cluster()))))
                 .add(
                         "POST",
                         "node/queue-list/values/{measure}",
@@ -122,6 +130,10 @@ public final class QueueListResource {
     /** Returns one metric for all queues, from recent samples. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
         String path = "/node/queue-list/values/" + measure.word();
+        if (measure == QueueMeasure.DIAGNOSIS) {
+            return merge(cluster.queryAllBlocking(
+                    () -> DiagnosisResource.localRanks(cluster.context()), path, Map.of(), QueueValues.class));
+        }
         return merge(cluster.queryAll(localValues(cluster, measure), path, Map.of(), QueueValues.class));
     }
 
@@ -143,8 +155,47 @@ public final class QueueListResource {
     }
 
     private static CompletableFuture<QueueValues> localValues(ClusterView cluster, QueueMeasure measure) {
+        if (measure == QueueMeasure.DIAGNOSIS) {
+            return CompletableFuture.completedFuture(DiagnosisResource.localRanks(cluster.context()));
+        }
         return cluster.localReport(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
                 .thenApply(report -> valuesIn(report, measure));
+    }
+
+    /** Returns the chart values of the busiest queues, of which the admin keeps a copy. */
+    private static List<QueueSample> samples(ClusterView cluster) {
+        return busiest(
+                cluster
+                        .queryAll(localSamples(cluster), "/node/queue-list/samples", Map.of(), QueueSample[].class)
+                        .stream()
+                        .flatMap(Arrays::stream));
+    }
+
+    private static CompletableFuture<QueueSample[]> localSamples(ClusterView cluster) {
+        return cluster.localReport(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
+                .thenApply(report -> busiest(
+                                Objects.requireNonNull(report.queues()).stream().map(QueueListResource::sample))
+                        .toArray(QueueSample[]::new));
+    }
+
+    private static List<QueueSample> busiest(Stream<QueueSample> samples) {
+        return samples.sorted(QueueSample.BUSIEST_FIRST)
+                .limit(QueueSample.MAX_QUEUES)
+                .toList();
+    }
+
+    private static QueueSample sample(QueueReport queue) {
+        ToDoubleFunction<QueueMeasure> value = measure -> measure.of(queue.figures(), queue.stats());
+        return new QueueSample(
+                queue.vhost(),
+                queue.name(),
+                (long) value.applyAsDouble(QueueMeasure.MESSAGES),
+                (long) value.applyAsDouble(QueueMeasure.READY),
+                (long) value.applyAsDouble(QueueMeasure.UNACKED),
+                value.applyAsDouble(QueueMeasure.PUBLISH_RATE),
+                value.applyAsDouble(QueueMeasure.DELIVER_RATE),
+                value.applyAsDouble(QueueMeasure.ACK_RATE),
+                queue.figures().leaderSinceMillis());
     }
 
     private static QueueValues valuesIn(NodeReport report, QueueMeasure measure) {

@@ -1,0 +1,159 @@
+package io.leveret.node.broker.diagnosis;
+
+import io.leveret.model.view.Diagnosis;
+import io.leveret.model.view.DiagnosisKind;
+import io.leveret.node.broker.diagnosis.FlowSnapshot.Backlog;
+import io.leveret.node.broker.diagnosis.FlowSnapshot.Client;
+import io.leveret.node.broker.diagnosis.FlowSnapshot.Growth;
+import io.leveret.node.broker.diagnosis.FlowSnapshot.Loop;
+import io.leveret.node.broker.diagnosis.FlowSnapshot.Role;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one model behind every diagnosis in the UI, the HTTP API, the CLI and the metrics. The rules are listed in
+ * docs/operating/troubleshooting.md. Deterministic.
+ */
+public final class FlowDiagnoser {
+    /** The periods allowed for what is often slow on purpose: one job at a time, or polling. */
+    private static final int SLOW_PERIODS = 5;
+
+    /** A queue that has had consumers for this many periods is a work queue, even if it also receives dead letters. */
+    private static final int WORK_QUEUE_PERIODS = 15;
+
+    private static final int MIN_LOOP_REQUEUES = 5;
+
+    private final FlowSnapshot flow;
+    private final Backlog backlog;
+    private final long period;
+    private final List<Client> consumers;
+
+    /** Whether the queue is a dead-letter, retry or delay queue that needs no consumer. */
+    private final boolean isParked;
+
+    private FlowDiagnoser(FlowSnapshot flow, boolean receivesDeadLetters) {
+        this.flow = flow;
+        this.backlog = flow.backlog();
+        this.period = flow.periodMillis();
+        this.consumers = flow.clients().isEmpty()
+                ? List.of()
+                : flow.clients().stream()
+                        .filter(client -> client.role() != Role.NO_CONSUMER)
+                        .toList();
+        this.isParked = consumers.isEmpty()
+                && (receivesDeadLetters || backlog.isExpiring())
+                && flow.attendance().longestConsumedMillis() < WORK_QUEUE_PERIODS * period;
+    }
+
+    /** Returns the queue's most specific problem, or null if it has none or has not been observed for long enough. */
+    public static @Nullable Diagnosis diagnose(FlowSnapshot flow, boolean receivesDeadLetters) {
+        return isObserved(flow) && flow.backlog().length() > 0
+                ? new FlowDiagnoser(flow, receivesDeadLetters).findProblem()
+                : null;
+    }
+
+    /** Whether the client has held messages for much longer than it usually needs. */
+    public static boolean isStuck(FlowSnapshot flow, Client client) {
+        long allowed = flow.periodMillis() * (client.held() == 1 ? SLOW_PERIODS : 1);
+        return isObserved(flow) && client.heldMillis() >= Math.max(allowed, 2 * client.usualHeldMillis());
+    }
+
+    private static boolean isObserved(FlowSnapshot flow) {
+        return flow.periodMillis() > 0 && flow.observedMillis() >= flow.periodMillis();
+    }
+
+    private @Nullable Diagnosis findProblem() {
+        Loop loop = flow.loop();
+        if (loop != null && loop.requeues() >= MIN_LOOP_REQUEUES && loop.millis() >= period) {
+            return diagnosis(
+                    DiagnosisKind.REDELIVERY_LOOP,
+                    loop.millis(),
+                    "redelivery loop: the same message was requeued " + Wording.count(loop.requeues(), "time") + " in "
+                            + Wording.duration(loop.millis()) + ", last by " + loop.lastClient());
+        }
+        Diagnosis stuck = flow.clients().isEmpty() ? null : findStuckClient();
+        if (stuck != null) {
+            return stuck;
+        }
+        if (lacksConsumer()) {
+            long millis = flow.attendance().unattendedMillis();
+            return diagnosis(DiagnosisKind.NO_CONSUMER, millis, "no consumer for " + duration(millis));
+        }
+        Growth growth = flow.growth();
+        // A retry or delay queue fills up until its first messages expire.
+        if (growth == null || (isParked && backlog.isExpiring())) {
+            return null;
+        }
+        return diagnosis(
+                DiagnosisKind.GROWING,
+                growth.millis(),
+                "growing by " + Wording.rate(growth.perSecond()) + ": " + causeOfGrowth());
+    }
+
+    private @Nullable Diagnosis findStuckClient() {
+        List<Client> stuck =
+                flow.clients().stream().filter(client -> isStuck(flow, client)).toList();
+        if (stuck.isEmpty()) {
+            return null;
+        }
+        Client worst = Collections.max(stuck, Comparator.comparingLong(Client::held));
+        String others = stuck.size() == 1 ? "" : ", like " + Wording.count(stuck.size() - 1L, "other consumer");
+        return diagnosis(
+                DiagnosisKind.STUCK_CONSUMER,
+                worst.heldMillis(),
+                worst.name() + " has held " + Wording.count(worst.held(), "message") + " for "
+                        + duration(worst.heldMillis()) + " without an ack" + others);
+    }
+
+    private boolean lacksConsumer() {
+        long allowed = period * (flow.attendance().isPolled() ? SLOW_PERIODS : 1);
+        return consumers.isEmpty()
+                && !isParked
+                && backlog.ready() > 0
+                && Math.min(flow.attendance().unattendedMillis(), backlog.millis()) >= allowed;
+    }
+
+    private String causeOfGrowth() {
+        if (2 * backlog.deadLettering() > backlog.length()) {
+            return "its dead letters are not accepted by their target queues";
+        } else if (!consumers.isEmpty()) {
+            return slownessOfConsumers();
+        } else if (flow.attendance().isPolled()) {
+            return "it has no consumer, and is not polled fast enough";
+        }
+        return isParked ? "it receives dead letters, and has no consumer" : "it has no consumer";
+    }
+
+    private String slownessOfConsumers() {
+        Client slowest = Collections.max(consumers, Comparator.comparingLong(Client::heldMillis));
+        if (slowest.heldMillis() >= period) {
+            return slowest.name() + " has not acked for " + duration(slowest.heldMillis());
+        }
+        Client fullest = Collections.max(consumers, Comparator.comparingLong(Client::held));
+        if (backlog.unacked() > backlog.ready() && fullest.prefetch() == 0) {
+            return fullest.name() + " has no prefetch limit, and holds " + Wording.count(fullest.held(), "message");
+        }
+        String all = "its " + Wording.count(consumers.size(), "consumer");
+        if (consumers.stream().anyMatch(consumer -> consumer.role() == Role.WAITING_CONSUMER)) {
+            return "only one of " + all + " is active";
+        }
+        boolean isAlone = consumers.size() == 1;
+        if (consumers.stream().allMatch(consumer -> consumer.prefetch() == 1)) {
+            return (isAlone ? "its only consumer has" : all + " have") + " prefetch 1";
+        }
+        return (isAlone ? "its only consumer does" : all + " do") + " not keep up";
+    }
+
+    /** Formats the duration of a problem, which is a lower bound if it began about when the observation did. */
+    private String duration(long millis) {
+        boolean isLowerBound = flow.isPartial() && millis > flow.observedMillis() - period;
+        return (isLowerBound ? "at least " : "") + Wording.duration(millis);
+    }
+
+    private Diagnosis diagnosis(DiagnosisKind kind, long millis, String text) {
+        boolean isCritical = backlog.stalledMillis() >= period && !isParked;
+        return new Diagnosis(kind.word(), isCritical ? Diagnosis.CRITICAL : Diagnosis.WARNING, text, millis / 1_000);
+    }
+}

@@ -1,0 +1,84 @@
+package io.leveret.node.control.resource.broker;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.control.DiagnosisQuery;
+import io.leveret.model.control.QueueValues;
+import io.leveret.model.view.DiagnosedQueue;
+import io.leveret.model.view.DiagnosisList;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.view.ClusterView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Lists the queues that have a diagnosis. Each node diagnoses the queues that it leads. */
+public final class DiagnosisResource {
+    private static final String NODE_PATH = "node/queue-list/diagnoses";
+
+    private final ResourceContext resources;
+
+    public DiagnosisResource(ResourceContext resources) {
+        this.resources = resources;
+    }
+
+    /** One node's response. */
+    record NodeDiagnoses(String node, DiagnosisList list) {}
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "queue-list/diagnoses", request -> HandlerResponse.ok(list(query(request))))
+                .add("POST", NODE_PATH, request -> HandlerResponse.ok(localList(query(request))));
+    }
+
+    private static DiagnosisQuery query(ControlRequest request) {
+        request.requiredField("limit");
+        return request.json(DiagnosisQuery.class);
+    }
+
+    private DiagnosisList list(DiagnosisQuery query) {
+        ClusterView cluster = resources.cluster();
+        List<NodeDiagnoses> responses =
+                cluster.queryAllBlocking(() -> localList(query), "/" + NODE_PATH, query, NodeDiagnoses.class);
+        Set<String> responded = responses.stream().map(NodeDiagnoses::node).collect(Collectors.toSet());
+        ClusterImage image = resources.store().cluster();
+        DiagnosisList all = DiagnosisList.unknown(image.nodes().keySet().stream()
+                .filter(node -> image.isLive(node) && image.load(node).leaders() > 0)
+                .map(NodeName::value)
+                .filter(node -> !responded.contains(node))
+                .toList());
+        for (NodeDiagnoses response : responses) {
+            all = all.plus(response.list(), query.limit());
+        }
+        return all;
+    }
+
+    private NodeDiagnoses localList(DiagnosisQuery query) {
+        List<DiagnosedQueue> queues = localQueues(resources.context()).stream()
+                .filter(queue -> query.includes(queue.vhost()))
+                .toList();
+        return new NodeDiagnoses(resources.store().localNode().value(), DiagnosisList.of(queues, query.limit()));
+    }
+
+    /** Returns the {@link DiagnosedQueue#rank ranks} of the diagnosed queues that this node leads. */
+    static QueueValues localRanks(ControlContext context) {
+        Map<String, Map<String, Double>> ranks = new HashMap<>();
+        for (DiagnosedQueue queue : localQueues(context)) {
+            ranks.computeIfAbsent(queue.vhost(), vhost -> new HashMap<>()).put(queue.name(), (double) queue.rank());
+        }
+        return new QueueValues(ranks, Set.of(context.store().localNode().value()));
+    }
+
+    private static List<DiagnosedQueue> localQueues(ControlContext context) {
+        return context.statistics()
+                .diagnoses()
+                .list(() -> Await.result(context.replicas()
+                        .flows(context.store().cluster().placements().values())));
+    }
+}

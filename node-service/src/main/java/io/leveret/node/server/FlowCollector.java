@@ -1,0 +1,57 @@
+package io.leveret.node.server;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.broker.diagnosis.FlowSnapshot;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.Leadership;
+import io.leveret.node.cluster.replication.LocalReplica;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reads the input for diagnoses from the local leaders, on their event loops. Thread-safe. */
+final class FlowCollector {
+    /** The queues read by one task, which takes about a millisecond. */
+    private static final int MAX_QUEUES_PER_TASK = 1_000;
+
+    private FlowCollector() {}
+
+    private record Target(LocalReplica replica, long epoch) {}
+
+    /** Omits the queues that are empty, or that this node does not lead. */
+    static CompletionStage<Map<QueueName, FlowSnapshot>> collect(
+            LocalReplicas replicas, Collection<QueuePlacement> queues) {
+        Map<SerialExecutor, List<Target>> byLoop = new HashMap<>();
+        for (QueuePlacement queue : queues) {
+            LocalReplica replica = replicas.replica(queue.incarnation());
+            if (replica != null && replica.isLeading()) {
+                byLoop.computeIfAbsent(replica.executor().loop(), loop -> new ArrayList<>())
+                        .add(new Target(replica, queue.epoch()));
+            }
+        }
+        Map<QueueName, FlowSnapshot> flows = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> tasks = new ArrayList<>();
+        byLoop.forEach((loop, targets) -> {
+            for (int from = 0; from < targets.size(); from += MAX_QUEUES_PER_TASK) {
+                List<Target> chunk = targets.subList(from, Math.min(targets.size(), from + MAX_QUEUES_PER_TASK));
+                tasks.add(CompletableFuture.runAsync(() -> chunk.forEach(target -> read(target, flows)), loop));
+            }
+        });
+        return CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)).thenApply(ignored -> flows);
+    }
+
+    private static void read(Target target, Map<QueueName, FlowSnapshot> flows) {
+        Leadership leadership = target.replica().leadership(target.epoch());
+        FlowSnapshot flow = leadership == null ? null : leadership.queue().flow();
+        if (flow != null) {
+            flows.put(target.replica().name(), flow);
+        }
+    }
+}
