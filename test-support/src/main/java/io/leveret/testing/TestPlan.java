@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Decides which tests a build runs. The property {@code selection} is {@code ci}, {@code all}, or a comma-separated
  * list of {@code short}, {@code core} and rows of {@code test-plan.txt}. {@code ci} also reads {@code since} or {@code
- * slice}, and {@code all} reads {@code part}. It uses only the JDK, because {@code .ci/selection} runs it before Maven.
+ * slice}, and {@code all} reads {@code part}. With {@code wholeClasses}, a listed class includes the rows of its methods. It uses only the JDK, because {@code .ci/selection} runs it before Maven.
  * Thread-safe.
  */
 public final class TestPlan {
@@ -39,7 +39,12 @@ public final class TestPlan {
             selectGate(properties, history, hash);
         } else {
             report.add(selection);
-            Stream.of(selection.split(",")).forEach(this::selectByName);
+            for (String name : selection.split(",", -1)) {
+                selectByName(name);
+                if (properties.containsKey("wholeClasses")) {
+                    selected.addAll(file.rowsOfClass(name));
+                }
+            }
         }
         if (List.of(properties.getProperty("excludedGroups", "").split("[ ,|]+"))
                 .contains("long")) {
@@ -111,7 +116,7 @@ public final class TestPlan {
         report.add("The gate");
         reportIfAny("For the changes: ", gate.changed(), " ");
         reportIfAny("For the remaining time: ", gate.filler(), " ");
-        reportIfAny("The changes select more than fits. To run the rest:\n  .ci/run only ", gate.deferred(), ",");
+        reportIfAny("The changes select more than fits. To run the rest:\n  .ci/run rows ", gate.deferred(), ",");
         if (!gate.isBroadChangeCovered()) {
             report.add("A change touches much of the tree. To test all of it:\n  .ci/run all");
         }

@@ -173,7 +173,7 @@ class GateSelectorTest {
         commit("long/file");
         commit(A);
         assertThat(added(gate())).containsExactly("AIT", "SmallIT");
-        assertThat(gate().report()).last().asString().endsWith("\n  .ci/run only LongIT,BIT");
+        assertThat(gate().report()).last().asString().endsWith("\n  .ci/run rows LongIT,BIT");
     }
 
     @Test
@@ -278,6 +278,6 @@ class GateSelectorTest {
         TestPlan gate = gate(PlanFile.load(), 0, Map.of());
         assertThat(gate.includesMethod("LdapIT", "any")).isTrue();
         assertThat(gate.includesMethod("HelmChartTest", "any")).isTrue();
-        assertThat(gate.report()).last().asString().contains(".ci/run only", "KubernetesIT");
+        assertThat(gate.report()).last().asString().contains(".ci/run rows", "KubernetesIT");
     }
 }

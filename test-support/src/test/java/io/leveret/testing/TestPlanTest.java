@@ -101,6 +101,13 @@ class TestPlanTest {
     }
 
     @Test
+    void aNamedClassIncludesTheRowsOfItsMethods() {
+        assertThat(plan(Map.of("selection", "ArchiveIT", "wholeClasses", "")).selected())
+                .map(Row::test)
+                .contains("ArchiveIT", "ArchiveIT#aCloneBuildsItself");
+    }
+
+    @Test
     void tagsSelectFromAllTestsAndLongOnesCanBeExcluded() {
         TestPlan plan = plan(Map.of("selection", "short", "groups", "containers", "excludedGroups", "long"));
         assertThat(plan.includesMethod("ComposeIT", "any")).isTrue();
