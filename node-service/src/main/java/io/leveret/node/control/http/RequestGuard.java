@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public final class RequestGuard {
     /** Maximum number of stored nonces; beyond it, requests are refused. Far above two minutes of normal traffic. */
-    private static final int MAX_NONCES = 200_000;
+    static final int MAX_NONCES = 200_000;
 
     private static final int MIN_NONCE_LENGTH = 16;
     private static final int MAX_NONCE_LENGTH = 100;
@@ -51,9 +51,7 @@ public final class RequestGuard {
             throw new ControlApiException(
                     Receivers.MISDIRECTED, "misdirected", "the request was signed for another node process");
         }
-        if (!tryRecordNonce(request.nonce(), now)) {
-            throw unauthorized("replayed request: its nonce was already used");
-        }
+        recordNonce(request.nonce(), now);
     }
 
     /** Returns this process's random id. Every response carries it, so that clients can sign requests for it. */
@@ -80,12 +78,19 @@ public final class RequestGuard {
         }
     }
 
-    private synchronized boolean tryRecordNonce(String nonce, long now) {
+    private synchronized void recordNonce(String nonce, long now) {
         Iterator<Map.Entry<String, Long>> oldest = seenNonces.entrySet().iterator();
         while (oldest.hasNext() && oldest.next().getValue() < now - 2 * ControlSignature.SKEW_MILLIS_MAX) {
             oldest.remove();
         }
-        return seenNonces.size() < MAX_NONCES && seenNonces.putIfAbsent(nonce, now) == null;
+        if (seenNonces.containsKey(nonce)) {
+            throw unauthorized("replayed request: its nonce was already used");
+        }
+        if (seenNonces.size() >= MAX_NONCES) {
+            throw ControlApiException.unavailable("this node has had " + MAX_NONCES
+                    + " management requests in two minutes, which is its limit. Send fewer, and try again");
+        }
+        seenNonces.put(nonce, now);
     }
 
     static ControlApiException unauthorized(String reason) {
