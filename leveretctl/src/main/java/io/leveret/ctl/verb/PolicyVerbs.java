@@ -120,10 +120,14 @@ final class PolicyVerbs {
     private static @Nullable Response requestPreview(
             Invocation call, String method, String path, @Nullable JsonNode body) {
         try {
-            return call.request(method, path, body);
-        } catch (CtlException timeout) {
-            if (call.has("dry-run")) {
-                throw timeout;
+            Response preview = call.request(method, path, body);
+            if (preview.status() >= 500 && !call.has("dry-run")) {
+                call.warn("the effect on mirrors is unknown, because the preview failed: " + preview.reason());
+            }
+            return preview;
+        } catch (CtlException e) {
+            if (call.has("dry-run") || e.status() != CtlException.TIMED_OUT) {
+                throw e;
             }
             call.warn("the effect on mirrors is unknown, because the preview timed out.");
             return null;

@@ -3,6 +3,7 @@ package io.leveret.ctl.verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands for policies. */
@@ -123,5 +124,17 @@ class PolicyVerbsTest extends CtlTest {
         answers.put("GET /policies/%2F", "200 []");
         assertThat(run("list_policies").out()).isEqualTo("Listing policies for vhost \"/\" ...\n\n");
         assertThat(run("list_policies", "--formatter", "json").out()).isEqualTo("[]\n");
+    }
+
+    @Test
+    void aPreviewThatFailsIsNotCalledATimeout() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("POST /policies/preview", "500 {\"reason\":\"out of carrots\"}");
+
+        assertThat(run("set_policy", "p", ".*", "{}").err()).contains("the preview failed: out of carrots");
+        assertThat(run(Map.of("LEVERET_SECRET_FILE", "/nonexistent"), "clear_policy", "p")
+                        .err())
+                .contains("/nonexistent")
+                .doesNotContain("timed out");
     }
 }
