@@ -57,7 +57,7 @@ class MessageActionPages {
         try {
             filter = MessageFilter.fromParameters(fields);
             MoveView dryRun = browser.startMove(in, name, toDryRun(fields, form.getOrDefault("id", List.of()), filter));
-            return "redirect:" + reviewPath(in, name, dryRun.id());
+            return "redirect:" + reviewPath(in, name, dryRun.id()) + MessageListing.toSuffix(filter.toMap());
         } catch (IllegalArgumentException e) {
             flash.addFlashAttribute("refused", FormAction.toSentence(String.valueOf(e.getMessage())));
         } catch (BrokerRefusedException e) {
@@ -92,7 +92,10 @@ class MessageActionPages {
         MessageFilter filter = dryRun == null ? null : dryRun.request().filter();
         model.addAttribute("row", dryRun == null ? null : new MoveRow(in, dryRun))
                 .addAttribute("problem", dryRun == null ? DRY_RUN_MISSING : null)
-                .addAttribute("back", MessageListing.link(in, name, filter == null ? Map.of() : filter.toMap()));
+                .addAttribute(
+                        "back",
+                        MessageListing.link(
+                                in, name, filter == null ? MessageListing.searchOf(frame) : filter.toMap()));
         return "queue/review";
     }
 

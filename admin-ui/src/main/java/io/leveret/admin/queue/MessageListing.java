@@ -1,9 +1,11 @@
 package io.leveret.admin.queue;
 
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.view.BrowsedMessage;
 import io.leveret.model.view.DeadLetterView;
@@ -148,7 +150,19 @@ public record MessageListing(
     }
 
     static String link(String vhost, String queue, Map<String, String> parameters) {
+        return Paths.messages(vhost, queue) + toSuffix(parameters);
+    }
+
+    /** Encodes parameters for the end of a URL that already has a query. */
+    static String toSuffix(Map<String, String> parameters) {
         String queryString = PageQuery.toQueryString(parameters);
-        return Paths.messages(vhost, queue) + (queryString.isEmpty() ? "" : "&" + queryString);
+        return queryString.isEmpty() ? "" : "&" + queryString;
+    }
+
+    /** Returns the search in a page's URL, which the pages that follow it pass on so that they can link back. */
+    static Map<String, String> searchOf(PageFrame frame) {
+        Map<String, String> search = new TreeMap<>(frame.query().parameters());
+        search.keySet().retainAll(MessageFilter.KEYS);
+        return search;
     }
 }

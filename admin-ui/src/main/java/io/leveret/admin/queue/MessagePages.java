@@ -14,6 +14,7 @@ import io.leveret.model.view.MessagePage;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Clock;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
@@ -44,6 +45,7 @@ class MessagePages {
             Model model) {
         QueueActionPages.preparePage(in, name, frame, model);
         PageQuery parameters = PageQuery.of(request);
+        addSearch(frame, model);
         model.addAttribute("filter", parameters)
                 .addAttribute("states", BrowsedMessage.STATES)
                 .addAttribute("reasons", DeadLetterView.REASONS)
@@ -95,6 +97,11 @@ class MessagePages {
                 : FormAction.toSentence(refusal.error().reason());
     }
 
+    private static void addSearch(PageFrame frame, Model model) {
+        Map<String, String> search = MessageListing.searchOf(frame);
+        model.addAttribute("search", search).addAttribute("searchSuffix", MessageListing.toSuffix(search));
+    }
+
     @GetMapping("/queue/message")
     String message(
             @RequestParam String in,
@@ -103,6 +110,7 @@ class MessagePages {
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
         QueueActionPages.preparePage(in, name, frame, model);
+        addSearch(frame, model);
         try {
             model.addAttribute("one", MessageRow.of(in, browser.get(in, name, id, MAX_BODY_BYTES), clock.instant()));
         } catch (BrokerRefusedException e) {

@@ -48,7 +48,8 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
                 .map(group -> String.valueOf(group.queue().leader()))
                 .distinct()
                 .sorted()
-                .forEach(node -> addLink(links, current, new Pill("", cluster.shortName(node) + " leads", node), "leader", node));
+                .forEach(node -> addLink(
+                        links, current, new Pill("", cluster.shortName(node) + " leads", node), "leader", node));
         return links;
     }
 
@@ -66,7 +67,9 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
         return groups.stream()
                 .filter(group -> matches(group, parameters))
                 .mapToLong(group -> parameters.containsKey(DIAGNOSIS)
-                        ? group.names().stream().filter(matcher(group, parameters)).count()
+                        ? group.names().stream()
+                                .filter(matcher(group, parameters))
+                                .count()
                         : group.count())
                 .sum();
     }
@@ -98,7 +101,9 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
             return false;
         }
         String reason = parameters.get("reason");
-        if (reason != null && group.reasons().stream().noneMatch(candidate -> candidate.name().equalsIgnoreCase(reason))) {
+        if (reason != null
+                && group.reasons().stream()
+                        .noneMatch(candidate -> candidate.name().equalsIgnoreCase(reason))) {
             return false;
         }
         String leader = parameters.get("leader");

@@ -66,7 +66,12 @@ class QueuePage {
     private final QueueChartHistory chartHistory;
     private final Clock clock;
 
-    QueuePage(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser, QueueChartHistory chartHistory, Clock clock) {
+    QueuePage(
+            BrokerQueries queries,
+            BrokerCommands commands,
+            MessageBrowser browser,
+            QueueChartHistory chartHistory,
+            Clock clock) {
         this.chartHistory = chartHistory;
         this.browser = browser;
         this.queries = queries;

@@ -43,7 +43,7 @@ class QueuePages {
             Map.entry("bytes", QueueMeasure.BYTES),
             Map.entry("memory", QueueMeasure.MEMORY),
             Map.entry("trend", QueueMeasure.GROWTH),
- Map.entry("in", QueueMeasure.PUBLISH_RATE),
+            Map.entry("in", QueueMeasure.PUBLISH_RATE),
             Map.entry("deliver", QueueMeasure.DELIVER_RATE),
             Map.entry("ack", QueueMeasure.ACK_RATE));
 
@@ -65,7 +65,7 @@ class QueuePages {
             ColumnSelection.hiddenByDefault("bytes", "Size"),
             ColumnSelection.hiddenByDefault("memory", "Memory"),
             ColumnSelection.visibleByDefault("trend", "Trend /s"),
- ColumnSelection.visibleByDefault("in", "Incoming /s"),
+            ColumnSelection.visibleByDefault("in", "Incoming /s"),
             ColumnSelection.visibleByDefault("deliver", "Deliver /s"),
             ColumnSelection.visibleByDefault("ack", "Ack /s"));
 
@@ -86,13 +86,18 @@ class QueuePages {
         PageQuery query = PageQuery.of(request);
         QueueValues diagnoses = queueList.values(QueueMeasure.DIAGNOSIS);
         QueueFilters filters = new QueueFilters(groups, diagnoses);
-        TableList<ListedQueue> page = ListedQueue.page(groups, group -> filters.matcher(group, query.parameters()), order(query.value("sort"), diagnoses), request);
+        TableList<ListedQueue> page = ListedQueue.page(
+                groups,
+                group -> filters.matcher(group, query.parameters()),
+                order(query.value("sort"), diagnoses),
+                request);
         List<QueueRow> rows = queueList
                 .rows(page.rows().stream().map(ListedQueue::key).toList())
                 .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
-        ColumnSelection columns = ColumnSelection.of("queues", AVAILABLE_COLUMNS, request).showIfAny("status", rows, QueueRow::hasStatus);
+        ColumnSelection columns =
+                ColumnSelection.of("queues", AVAILABLE_COLUMNS, request).showIfAny("status", rows, QueueRow::hasStatus);
         model.addAttribute("list", page.withRows(rows));
         model.addAttribute("rowsHtml", QueueTableRenderer.render(rows, columns, frame.isWithVhosts()));
         model.addAttribute("quick", filters.links(frame.cluster(), query));
@@ -147,8 +152,9 @@ class QueuePages {
         }
         return switch (column) {
             case "", "status" -> ListedQueue.Order.byStatus(diagnoses);
- case "type" -> ListedQueue.Order.byGroup(column, group -> group.queue().type());
- case "leader" ->
+            case "type" ->
+                ListedQueue.Order.byGroup(column, group -> group.queue().type());
+            case "leader" ->
                 ListedQueue.Order.byGroup(
                         column, group -> String.valueOf(group.queue().leader()));
             case "state" ->

@@ -223,7 +223,8 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     /** Returns a phrase such as "2 of 3 replicas are in sync". */
     public String replicasInSync() {
-        return safety.inSync() + " of " + Formats.count(safety.replicas().size(), "replica") + (safety.inSync() == 1 ? " is" : " are") + " in sync";
+        return safety.inSync() + " of " + Formats.count(safety.replicas().size(), "replica")
+                + (safety.inSync() == 1 ? " is" : " are") + " in sync";
     }
 
     /** Describes messages that only an absent node has. Empty if there are none or {@link #sentence} covers them. */

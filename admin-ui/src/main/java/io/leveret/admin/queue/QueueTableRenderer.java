@@ -34,8 +34,8 @@ final class QueueTableRenderer {
         html.open("tr", "role", "row", "class", row.rowClass());
         writeName(row);
         if (columns.has("status")) {
- writeStatus(row);
- }
+            writeStatus(row);
+        }
         if (showVhosts) {
             openCell("Virtual host", "")
                     .element("span", row.vhost(), "class", "clip", "title", row.vhost())
@@ -58,8 +58,9 @@ final class QueueTableRenderer {
         }
         if (columns.has("safety")) {
             Pill verdict = row.verdict();
- openCell("Safety", "");
- writePill(new Pill(verdict.kind(), verdict.text(), row.verdictNote())).close();
+            openCell("Safety", "");
+            writePill(new Pill(verdict.kind(), verdict.text(), row.verdictNote()))
+                    .close();
         }
         if (columns.has("state")) {
             openCell("State", "");
@@ -83,7 +84,7 @@ final class QueueTableRenderer {
             openCell("Memory", "num").text(row.memory()).close();
         }
         writeNumber("trend", "Trend /s", row.trend());
-        writeNumber("in",  "Incoming /s", row.incoming());
+        writeNumber("in", "Incoming /s", row.incoming());
         writeNumber("deliver", "Deliver /s", row.delivered());
         writeNumber("ack", "Ack /s", row.acked());
     }
@@ -100,7 +101,13 @@ final class QueueTableRenderer {
         html.open("td", "role", "cell", "class", "status", "title", note);
         row.badges().forEach(badge -> writePill(badge).text(" "));
         if (!note.isEmpty()) {
-            html.element("span", note, "class", diagnosis == null ? "muted" : "diagnosis is-" + diagnosis.pill().kind());
+            html.element(
+                    "span",
+                    note,
+                    "class",
+                    diagnosis == null
+                            ? "muted"
+                            : "diagnosis is-" + diagnosis.pill().kind());
         }
         html.close();
     }
@@ -108,14 +115,19 @@ final class QueueTableRenderer {
     /** Writes the leader, the number of in-sync mirrors, and the state of the other mirrors: "rabbit1 +1 rabbit3 down". */
     private void writeReplicas(QueueRow row) {
         List<ReplicaBadge> mirrors = row.mirrors();
-        List<ReplicaBadge> others = mirrors.stream().filter(mirror -> !mirror.kind().equals("ok")).toList();
+        List<ReplicaBadge> others =
+                mirrors.stream().filter(mirror -> !mirror.kind().equals("ok")).toList();
         String title = row.copies().stream().map(ReplicaBadge::title).collect(Collectors.joining("\n"));
         html.open("td", "role", "cell", "data-label", "Replicas", "class", "muted bare", "title", title);
         ReplicaBadge leader = row.leader();
         if (leader == null) {
             html.element("span", "no leader", "class", "is-bad");
         } else {
-            html.element("span", leader.shortNode() + leader.stateSuffix(), "class", leader.stateSuffix().isEmpty() ? "" : "is-" + leader.kind());
+            html.element(
+                    "span",
+                    leader.shortNode() + leader.stateSuffix(),
+                    "class",
+                    leader.stateSuffix().isEmpty() ? "" : "is-" + leader.kind());
         }
         int inSync = mirrors.size() - others.size();
         if (inSync > 0) {
@@ -124,7 +136,12 @@ final class QueueTableRenderer {
             html.element("span", " no mirrors", "class", "sr");
         }
         if (!others.isEmpty()) {
-            html.text(" · ").element("span", describe(others), "class", "is-" + others.get(0).kind());
+            html.text(" · ")
+                    .element(
+                            "span",
+                            describe(others),
+                            "class",
+                            "is-" + others.get(0).kind());
         }
         html.close();
     }

@@ -140,6 +140,23 @@ class MessagePagesTest extends AdminTest {
     }
 
     @Test
+    void cancellingTheDryRunOfOneMessageReturnsToTheSearch() throws Exception {
+        MoveRequest dryRun = new MoveRequest(MoveRequest.DELETE, null, null, List.of("1-7"), null, null, true);
+        MoveView done =
+                new MoveView("d2", "rabbit1@localhost", dryRun, 0, MoveView.DONE, null, 9, 1, Map.of(), Map.of(), 9L);
+        NODE.on("POST " + QUEUE + "/extended-moves", request -> FakeNode.json(201, done));
+        NODE.shows(QUEUE + "/moves", List.of(done));
+
+        String review = browser.post("/queue/messages", "in=%2F&name=plain&do=delete&id=1-7&text=carrot")
+                .headers()
+                .firstValue("Location")
+                .orElseThrow();
+
+        assertThat(browser.get(review.replaceFirst("^http://[^/]+", "")).body())
+                .contains("name=plain&amp;text=carrot\">Cancel<");
+    }
+
+    @Test
     void onlyACompleteDryRunCanBeConfirmedAndItLimitsTheCount() throws Exception {
         MoveRequest dryRun = new MoveRequest(
                 MoveRequest.DELETE, null, null, null, MessageFilter.of(Map.of("text", "a")), null, true);
