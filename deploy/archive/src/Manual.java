@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 public final class Manual {
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\(([^)\\s:#]+)(#[^)\\s]*)?\\)");
     private static final Path DOCS = Path.of("docs");
+    private static final List<String> SHARED_SECTIONS = List.of("Limits", "Documentation");
 
     private final Path checkout;
     private final UnaryOperator<Path> place;
@@ -37,11 +39,28 @@ public final class Manual {
         new Manual(checkout, file -> file.startsWith(DOCS) || file.getNameCount() == 1
                         ? archive.resolve(file)
                         : archive.resolve("docs/source").resolve(file))
-                .copy();
+                .copyWithArchiveReadme();
         new Manual(checkout, file -> file.startsWith(DOCS)
                         ? packaged.resolve(DOCS.relativize(file))
                         : packaged.resolve("source").resolve(file))
                 .copy();
+    }
+
+    /** Copies the manual, and replaces the parts of the README that need a checkout. */
+    private void copyWithArchiveReadme() throws IOException {
+        copy();
+        Path readme = place.apply(Path.of("README.md"));
+        String original = Files.readString(readme);
+        StringBuilder text = new StringBuilder(
+                Files.readString(checkout.resolve("deploy/archive/README.md")).replace("](../../", "]("));
+        for (String heading : SHARED_SECTIONS) {
+            Matcher section = Pattern.compile("(?ms)^## " + heading + "$.*?(?=^## |\\z)").matcher(original);
+            if (!section.find()) {
+                throw new IllegalStateException("the archive needs the section '" + heading + "' of README.md");
+            }
+            text.append('\n').append(section.group().strip()).append('\n');
+        }
+        Files.writeString(readme, text);
     }
 
     private void copy() throws IOException {

@@ -1,5 +1,6 @@
 package io.leveret.admin;
 
+import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -8,6 +9,7 @@ import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** Serves the HTTP API and management UI, and records changes. Holds no broker state, so many instances may run. */
@@ -38,6 +40,19 @@ public class AdminApplication {
         if (properties.containsKey("server.ssl.bundle")) {
             app.addInitializers(context -> AdminProperties.pemFiles(env).forEach(context::addProtocolResolver));
         }
-        app.run(args);
+        run(app, args);
+    }
+
+    /** Ends a failed start with its cause in one line, because Spring may log only a long stack trace. */
+    @SuppressWarnings("IllegalCatch") // the failure is reported and rethrown
+    private static void run(SpringApplication app, String[] args) {
+        try {
+            app.run(args);
+        } catch (RuntimeException e) {
+            System.err.println("the admin cannot start: "
+                    + Causes.describe(NestedExceptionUtils.getMostSpecificCause(e))
+                            .replace('\n', ' '));
+            throw e;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.ctl.local;
 
+import io.leveret.ctl.command.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
@@ -30,12 +32,13 @@ record Installation(Path home, Path lib) {
     }
 
     /** Unpacks the jars, and deletes earlier builds unless a running process may need them ({@code isInUse}). */
-    void install(boolean isInUse, PrintStream out) throws IOException {
+    void install(boolean isInUse, PrintStream err) throws IOException {
         Files.createDirectories(lib);
         // The admin jar gets no CDS archive, which takes longer to create than it saves over several starts.
         Path adminDir = unpack(
                 "admin-ui",
                 "admin-",
+                () -> Progress.start(err, "unpacking the admin"),
                 (jar, dir) -> List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -48,10 +51,11 @@ record Installation(Path home, Path lib) {
                         "admin-ui.jar",
                         "--destination",
                         dir));
-        Path nodeDir = unpack("node-service", "node-", (jar, dir) -> {
-            out.println("preparing this build for fast starts, which takes a minute or two …");
-            return List.of(script("prepare-node").toString(), jar, dir);
-        });
+        Path nodeDir = unpack(
+                "node-service",
+                "node-",
+                () -> Progress.start(err, "preparing this build for fast starts, which takes a minute or two"),
+                (jar, dir) -> List.of(script("prepare-node").toString(), jar, dir));
         for (Path path : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
             if (path.getFileName().toString().matches("(node|admin)-\\d+")
                     && !path.equals(nodeDir)
@@ -65,16 +69,21 @@ record Installation(Path home, Path lib) {
      * Unpacks a build into its own directory, and points the module's jar link at it. {@code command} takes the
      * packaged jar and the directory, and returns the command line that unpacks it.
      */
-    private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
+    private Path unpack(
+            String module, String prefix, Supplier<Progress> step, BiFunction<String, String, List<String>> command)
             throws IOException {
         Path jar = findPackagedJar(module);
         Path dir = lib.resolve(prefix + checksum(jar));
         Path link = lib.resolve(module + ".jar");
         Path target = lib.relativize(dir).resolve(link.getFileName());
         if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
+            Progress progress = step.get();
             Process process = new ProcessBuilder(command.apply(jar.toString(), dir.toString()))
                     .inheritIO()
                     .start();
+            while (!Await.until(1, () -> !process.isAlive())) {
+                progress.reportIfDue("still working");
+            }
             if (process.onExit().join().exitValue() != 0) {
                 throw new LocalCommandException(jar + " cannot be unpacked into " + dir);
             }

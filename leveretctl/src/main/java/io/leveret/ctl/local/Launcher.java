@@ -4,13 +4,12 @@ import io.leveret.ctl.command.Await;
 import io.leveret.model.Values;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -21,15 +20,16 @@ final class Launcher {
     static final String ADMIN = "admin";
     private static final int ADMIN_PORT = 15672;
     private static final int READY_SECONDS = 120;
+    private static final int LISTEN_SECONDS = 60;
+    private static final int EARLY_FAILURE_SECONDS = 5;
     private static final int PORT_RELEASE_TIMEOUT_SECONDS = 2;
-    private static final int TAIL_BYTES = 16_384;
-    private static final int TAIL_LINES = 5;
 
     private final ClusterDirectory dir;
     private final ProcessManager processes;
     private final Installation installation;
     private final SavedEnvironment settings;
     private final Path secretFile;
+    private final Map<String, ProcessLog> logs = new HashMap<>();
 
     /** The exit status of a command, and its combined standard output and error. */
     record Result(int status, String output) {}
@@ -72,8 +72,10 @@ final class Launcher {
                 dir.nodes().stream().map(LocalNode::memberEntry).collect(Collectors.joining(",")));
         env.put("LEVERET_AMQP_PORT", Integer.toString(node.amqpPort()));
         env.put("LEVERET_JAR", installation.nodeJar().toString());
-        List<Integer> ports =
-                dir.isWitness(node) ? List.of(node.controlPort()) : List.of(node.controlPort(), node.amqpPort());
+        List<Integer> ports = new ArrayList<>(node.interNodePorts());
+        if (!dir.isWitness(node)) {
+            ports.add(node.amqpPort());
+        }
         launch(node.name(), "run-node", ports, env);
     }
 
@@ -118,6 +120,7 @@ final class Launcher {
         }
         env.put("LEVERET_DATA", dir.processDir(name).resolve("data").toString());
         env.put("LEVERET_SECRET_FILE", secretFile.toString());
+        logs.put(name, ProcessLog.fromEnd(dir.logFile(name)));
         processes.launch(name, installation.script(script), settings, env);
         return true;
     }
@@ -156,6 +159,37 @@ final class Launcher {
         await(ADMIN, () -> LoopbackProbe.isResponding(ADMIN_PORT));
     }
 
+    /** Waits for the nodes and the admin together, because a node is never ready if its peers have failed. */
+    void awaitAll(List<LocalNode> nodes, Progress progress) {
+        Map<String, BooleanSupplier> pending = new LinkedHashMap<>();
+        nodes.forEach(node -> pending.put(node.name(), () -> isReady(node)));
+        pending.put(ADMIN, () -> LoopbackProbe.isResponding(ADMIN_PORT));
+        // Each process that becomes ready restarts the timeout, because they compete for the CPU.
+        while (!pending.isEmpty()) {
+            List<String> names = List.copyOf(pending.keySet());
+            boolean isAnyReady = Await.until(READY_SECONDS, () -> {
+                names.forEach(this::requireAlive);
+                progress.reportIfDue("waiting for " + String.join(", ", names));
+                return pending.values().removeIf(BooleanSupplier::getAsBoolean);
+            });
+            if (!isAnyReady) {
+                throw notReady(names.get(0));
+            }
+            names.stream()
+                    .filter(name -> !pending.containsKey(name))
+                    .forEach(name -> progress.report(name + " is ready"));
+        }
+    }
+
+    /**
+     * Waits until a node has got past its settings and ports, and then briefly for it to be ready, which it cannot be
+     * without its peers. Returns whether it is, and throws if it has failed.
+     */
+    boolean awaitStart(LocalNode node) {
+        tryAwaitReady(node.name(), LISTEN_SECONDS, () -> LoopbackProbe.isOpen(node.controlPort()));
+        return tryAwaitReady(node.name(), EARLY_FAILURE_SECONDS, () -> isReady(node));
+    }
+
     String adminUrl() {
         Map<String, String> resolved = RabbitMqSettings.readUsable(settings.variables(), RabbitMqSettings.hostName());
         return (resolved.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "").isEmpty() ? "http" : "https")
@@ -164,13 +198,17 @@ final class Launcher {
 
     private void await(String name, BooleanSupplier isReady) {
         if (!tryAwaitReady(name, READY_SECONDS, isReady)) {
-            throw new LocalCommandException(
-                    name + " is not ready after " + READY_SECONDS + " s. Its log is " + dir.logFile(name));
+            throw notReady(name);
         }
     }
 
+    private LocalCommandException notReady(String name) {
+        return new LocalCommandException(name + " is not ready after " + READY_SECONDS + " s:\n"
+                + log(name).describeFailure());
+    }
+
     /** Waits for the process to be ready. Returns false on timeout, and throws if it can never become ready. */
-    boolean tryAwaitReady(String name, int seconds, BooleanSupplier isReady) {
+    private boolean tryAwaitReady(String name, int seconds, BooleanSupplier isReady) {
         return Await.until(seconds, () -> {
             requireAlive(name);
             return isReady.getAsBoolean();
@@ -180,31 +218,19 @@ final class Launcher {
     private void requireAlive(String name) {
         long pid = processes
                 .find(name)
-                .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is " + dir.logFile(name)
-                        + ", and ends with:\n" + String.join("\n", tailLog(name))))
+                .orElseThrow(() -> new LocalCommandException(
+                        name + " has stopped:\n" + log(name).describeFailure()))
                 .pid();
         // A node removed with forget_cluster_node keeps running but never becomes ready, so check its log.
-        String lastLine = tailLog(name).stream().reduce("", (earlier, later) -> later);
+        String lastLine = log(name).lastLine();
         if (lastLine.contains(" ERROR " + pid + " ") && lastLine.contains("stays stopped")) {
             throw new LocalCommandException(name + ": " + lastLine.replaceFirst("^.*? : ", "")
                     + ". Or take it out with 'bin/leveret remove " + name + "', which keeps its messages");
         }
     }
 
-    private List<String> tailLog(String name) {
-        if (!Files.exists(dir.logFile(name))) {
-            return List.of();
-        }
-        try (RandomAccessFile log = new RandomAccessFile(dir.logFile(name).toFile(), "r")) {
-            byte[] buf = new byte[TAIL_BYTES];
-            log.seek(Math.max(0, log.length() - TAIL_BYTES));
-            List<String> lines = new String(buf, 0, Math.max(0, log.read(buf)), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
-            return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private ProcessLog log(String name) {
+        return logs.getOrDefault(name, new ProcessLog(dir.logFile(name), 0));
     }
 
     Result runCtl(LocalNode node, String... args) throws IOException {

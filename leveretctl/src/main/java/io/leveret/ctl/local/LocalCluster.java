@@ -13,7 +13,6 @@ import java.util.OptionalInt;
 /** Implements the commands of {@code bin/leveret}. Not thread-safe. */
 final class LocalCluster {
     private static final int DEFAULT_NODE_COUNT = 3;
-    private static final int EARLY_FAILURE_SECONDS = 5;
 
     private final ClusterDirectory dir;
     private final ProcessManager processes;
@@ -47,7 +46,7 @@ final class LocalCluster {
                     "The settings differ from those of the last 'up'. Running processes get them at their next start.");
         }
         currentSettings.store(settingsFile());
-        installation.install(isRunning, out);
+        installation.install(isRunning, err);
         List<LocalNode> nodes = dir.nodes();
         List<LocalNode> drained = new ArrayList<>();
         for (LocalNode node : nodes) {
@@ -55,14 +54,14 @@ final class LocalCluster {
                 drained.add(node);
             }
         }
+        Progress progress = Progress.start(err, "starting " + String.join(", ", processNames()));
         // Run any CLI command now, because the first one after a build creates the CLI's CDS archive.
         launcher.runCtl(nodes.get(0), "help");
         for (LocalNode node : nodes) {
             launcher.launch(node);
         }
         launcher.launchAdmin();
-        nodes.stream().filter(node -> !drained.contains(node)).forEach(launcher::await);
-        launcher.awaitAdmin();
+        launcher.awaitAll(nodes.stream().filter(node -> !drained.contains(node)).toList(), progress);
 
         out.println("Leveret runs: " + dir.brokers().size() + " nodes and the admin. Data and logs: " + dir.path());
         nodes.forEach(this::printNode);
@@ -179,8 +178,7 @@ final class LocalCluster {
         }
         LocalNode node = dir.requireMember(name);
         launcher.launch(node);
-        // A node that starts alone is not ready until it reaches its peers, so wait only for an early failure.
-        if (!launcher.tryAwaitReady(node.name(), EARLY_FAILURE_SECONDS, () -> launcher.isReady(node))) {
+        if (!launcher.awaitStart(node)) {
             err.println(node + " runs, but is not ready yet. Its log is " + dir.logFile(node.name()));
         }
     }

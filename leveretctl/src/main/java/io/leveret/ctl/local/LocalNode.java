@@ -1,5 +1,8 @@
 package io.leveret.ctl.local;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /** A node of the local cluster, whose name and ports are derived from its number. Deterministic. */
 record LocalNode(int number) {
     /** The highest node number. The ports of a tenth node would collide with those of other nodes. */
@@ -30,10 +33,15 @@ record LocalNode(int number) {
         return 15680 + number;
     }
 
+    /** Returns the four ports on which the node serves the others, in the order of {@link #memberEntry}. */
+    List<Integer> interNodePorts() {
+        return List.of(25671 + number, 5700 + number, 25680 + number, controlPort());
+    }
+
     /** Returns the node's entry for {@code LEVERET_INITIAL_MEMBERS}. */
     String memberEntry() {
-        return fullName() + "=127.0.0.1:" + (25671 + number) + ":" + (5700 + number) + ":" + (25680 + number) + ":"
-                + controlPort();
+        return fullName() + "=127.0.0.1"
+                + interNodePorts().stream().map(port -> ":" + port).collect(Collectors.joining());
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -38,6 +39,7 @@ class ArchiveIT {
     private static final int MESSAGES = 100;
     private static final int HEARTBEAT = 17;
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s:#]+)[)#]");
+    private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final String SETTINGS =
             "LEVERET_HEARTBEAT=" + HEARTBEAT + " LEVERET_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' ";
 
@@ -73,6 +75,37 @@ class ArchiveIT {
         assertThat(machine.shell("archive/bin/leveret --version").strip()).matches("\\d+\\.\\d+\\.\\d+.*");
         assertThat(machine.asRoot("archive/bin/rabbitmqadmin --version")).contains("Leveret");
         failOver(script -> machine.shell("export LEVERET_DATA=data PATH=$PWD/archive/bin:$PATH; " + script), "archive");
+    }
+
+    @Test
+    void theCommandsOfItsReadmeRunAsPrinted() throws Exception {
+        unpack("readme");
+        LocalLogs.watch(machine.home().resolve("readme/.leveret"));
+        String readme = Files.readString(machine.home().resolve("readme").resolve("README.md"));
+        String commands = SHELL_BLOCK
+                .matcher(readme)
+                .results()
+                .map(block -> block.group(1))
+                .collect(Collectors.joining());
+        assertThat(commands).startsWith("bin/leveret up\n");
+        assertThat(readme).contains("## Limits", "## Documentation").doesNotContain("mvn ", "docker compose");
+
+        try {
+            assertThat(machine.shell("cd readme; export " + SETTINGS + "\n" + commands))
+                    .containsSubsequence("preparing", "rabbit1 is ready", "Leveret runs")
+                    .containsPattern("(?s)ha.first\t<rabbit1@.*ha.first\t<rabbit[23]@")
+                    .contains("failover from rabbit1@localhost: 1 queue promoted");
+        } finally {
+            machine.shell("readme/bin/leveret down");
+        }
+    }
+
+    @Test
+    void anOldJavaIsNamed() throws Exception {
+        unpack("old");
+        assertThat(machine.shell("""
+                mkdir -p java11/bin; cp /bin/sh java11/bin/java; echo 'JAVA_VERSION="11.0.2"' >java11/release
+                PATH=$PWD/java11/bin:$PATH old/bin/leveret up || echo status $?""")).contains("is Java 11. Install Java 17 or later", "status 69");
     }
 
     /** Each script is a new shell without variables. */
