@@ -29,7 +29,7 @@ final class ChannelColumns {
     static final TableList.Columns<ChannelRow> SORTABLE = new TableList.Columns<>(
             Map.ofEntries(
                     sortBy("name", row -> row.link().text()),
- sortBy("state", row -> !row.channel().state().equals("flow")),
+                    sortBy("state", row -> !row.channel().state().equals("flow")),
                     sortBy("unacked", row -> row.channel().unacked()),
                     sortBy("unconfirmed", row -> row.channel().unconfirmed()),
                     sortBy("prefetch", row -> row.channel().prefetch()),
@@ -39,12 +39,19 @@ final class ChannelColumns {
                     sortBy("deliver", row -> row.perSecond(MessageStats.Counter.DELIVER_GET)),
                     sortBy("redeliver", row -> row.perSecond(MessageStats.Counter.REDELIVER)),
                     sortBy("ack", row -> row.perSecond(MessageStats.Counter.ACK))),
-            "state", (row, text, parameters) -> text.test(row.name()) || text.test(row.link().text()) || text.test(row.channel().user()));
+            "state",
+            (row, text, parameters) -> text.test(row.name())
+                    || text.test(row.link().text())
+                    || text.test(row.channel().user()));
 
     private ChannelColumns() {}
 
     private static <V extends Comparable<V>> Map.Entry<String, Comparator<ChannelRow>> sortBy(
             String column, Function<ChannelRow, V> value) {
-        return Map.entry(column, Comparator.comparing(value).thenComparing(row -> row.link().text()).thenComparing(ChannelRow::name));
+        return Map.entry(
+                column,
+                Comparator.comparing(value)
+                        .thenComparing(row -> row.link().text())
+                        .thenComparing(ChannelRow::name));
     }
 }

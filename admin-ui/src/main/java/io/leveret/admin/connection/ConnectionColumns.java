@@ -29,12 +29,13 @@ final class ConnectionColumns {
                     sortBy("user", row -> row.connection().user()),
                     sortBy("node", row -> row.connection().node()),
                     // Sorts problems first, because "blocked", "blocking" and "flow" precede "running".
- sortBy("state", row -> row.connection().state()),
+                    sortBy("state", row -> row.connection().state()),
                     sortBy("channels", row -> row.connection().channels()),
                     sortBy("pending", row -> row.connection().sendPending()),
                     sortBy("received", row -> perSecond(row.connection().bytesReceivedRate())),
                     sortBy("sent", row -> perSecond(row.connection().bytesSentRate()))),
-            "state", (row, text, parameters) -> text.test(row.name())
+            "state",
+            (row, text, parameters) -> text.test(row.name())
                     || text.test(row.label())
                     || text.test(row.connection().user()));
 
@@ -42,7 +43,11 @@ final class ConnectionColumns {
 
     private static <V extends Comparable<V>> Map.Entry<String, Comparator<ConnectionRow>> sortBy(
             String column, Function<ConnectionRow, V> value) {
-        return Map.entry(column, Comparator.comparing(value).thenComparing(row -> row.link().text()).thenComparing(ConnectionRow::name));
+        return Map.entry(
+                column,
+                Comparator.comparing(value)
+                        .thenComparing(row -> row.link().text())
+                        .thenComparing(ConnectionRow::name));
     }
 
     private static double perSecond(@Nullable Rate rate) {

@@ -44,9 +44,13 @@ class ConnectionPages {
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
         model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTABLE, request));
-        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.AVAILABLE, request)
- .showIfAny("vhost", rows, row -> !row.connection().vhost().equals("/"))
- .showIfAny("state", rows, row -> !row.connection().state().equals("running")));
+        model.addAttribute(
+                "columns",
+                ColumnSelection.of("connections", ConnectionColumns.AVAILABLE, request)
+                        .showIfAny(
+                                "vhost", rows, row -> !row.connection().vhost().equals("/"))
+                        .showIfAny(
+                                "state", rows, row -> !row.connection().state().equals("running")));
         return "connection/list";
     }
 
@@ -62,7 +66,8 @@ class ConnectionPages {
             NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
         String client = ClientLink.of(connection).describe();
-        Confirmation.of("Close connection " + client + " of user " + connection.user() + "?",
+        Confirmation.of(
+                        "Close connection " + client + " of user " + connection.user() + "?",
                         "Its exclusive queues are deleted with their messages, and so are auto-delete queues that lose "
                                 + "their last consumer. Other unacked messages are requeued.",
                         "Close connection",
@@ -85,10 +90,14 @@ class ConnectionPages {
                 .map(ChannelRow::new)
                 .toList();
         model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTABLE, request));
-        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.AVAILABLE, request)
- .showIfAny("vhost", channels, row -> !row.channel().vhost().equals("/"))
- .showIfAny("mode", channels, row -> !row.mode().isEmpty())
- .showIfAny("state", channels, row -> !row.channel().state().equals("running")));
+        model.addAttribute(
+                "columns",
+                ColumnSelection.of("channels", ChannelColumns.AVAILABLE, request)
+                        .showIfAny(
+                                "vhost", channels, row -> !row.channel().vhost().equals("/"))
+                        .showIfAny("mode", channels, row -> !row.mode().isEmpty())
+                        .showIfAny(
+                                "state", channels, row -> !row.channel().state().equals("running")));
         return "connection/channels";
     }
 

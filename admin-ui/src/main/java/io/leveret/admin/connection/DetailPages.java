@@ -56,7 +56,10 @@ class DetailPages {
         model.addAttribute("one", connection);
         model.addAttribute("channels", channels.stream().map(ChannelRow::new).toList());
         model.addAttribute("client", formatClientProperties(connection.clientProperties()));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CONNECTION, "", name, CurrentValues.of(connection)));
+        model.addAttribute(
+                "past",
+                ObjectCharts.of(
+                        queries, frame, MetricHistoryView.Kind.CONNECTION, "", name, CurrentValues.of(connection)));
         return "connection/page";
     }
 
@@ -75,7 +78,9 @@ class DetailPages {
                 publishes == null
                         ? List.of()
                         : publishes.stream().map(PublishedRow::of).toList());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CHANNEL, "", name, CurrentValues.of(channel)));
+        model.addAttribute(
+                "past",
+                ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CHANNEL, "", name, CurrentValues.of(channel)));
         return "connection/channel";
     }
 

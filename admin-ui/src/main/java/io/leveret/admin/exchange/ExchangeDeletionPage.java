@@ -74,7 +74,8 @@ class ExchangeDeletionPage {
             commands.apply(ExchangeMutations.delete(in, name, count == 0));
             flash.addFlashAttribute(
                     "done",
-                    "Exchange " + Formats.qualified(name, in) + " is deleted, with " + Formats.count(count, "binding") + ".");
+                    "Exchange " + Formats.qualified(name, in) + " is deleted, with " + Formats.count(count, "binding")
+                            + ".");
             flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());

@@ -69,8 +69,8 @@ class ExchangePage {
     /** A channel that publishes to the exchange. */
     public record PublisherRow(ExchangeView.Incoming by) {
         public ClientLink link() {
- return ClientLink.of(by.channel());
- }
+            return ClientLink.of(by.channel());
+        }
 
         public String messages() {
             return Formats.number(by.stats().total(MessageStats.Counter.PUBLISH));
@@ -115,7 +115,14 @@ class ExchangePage {
                         .map(BindingRow::from)
                         .toList());
         model.addAttribute(
-                "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.EXCHANGE, vhost, exchange.name(), CurrentValues.of(exchange)));
+                "past",
+                ObjectCharts.of(
+                        queries,
+                        frame,
+                        MetricHistoryView.Kind.EXCHANGE,
+                        vhost,
+                        exchange.name(),
+                        CurrentValues.of(exchange)));
         return "exchange/page";
     }
 

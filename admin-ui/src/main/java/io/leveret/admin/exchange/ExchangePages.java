@@ -145,9 +145,11 @@ class ExchangePages {
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("editor", ExchangeHints.EDITOR);
-        model.addAttribute("columns", ColumnSelection.of("exchanges", AVAILABLE_COLUMNS, request)
- .showIfAny("vhost", rows, row -> frame.isWithVhosts())
- .showIfAny("features", rows, row -> !row.features().isEmpty()));
+        model.addAttribute(
+                "columns",
+                ColumnSelection.of("exchanges", AVAILABLE_COLUMNS, request)
+                        .showIfAny("vhost", rows, row -> frame.isWithVhosts())
+                        .showIfAny("features", rows, row -> !row.features().isEmpty()));
         return "exchange/list";
     }
 

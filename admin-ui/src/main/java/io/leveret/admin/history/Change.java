@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.Topics;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Table(name = "change_made")
 public class Change {
-    /** The {@code topic} of rows that were recorded only locally, and have no entry in the cluster's timeline. */
+    /** The {@code topic} of changes that were recorded only locally, and have no entry in the cluster's timeline. */
     static final String LOCAL = "local";
 
     /** The result of a change. A row remains {@code STARTED} if the admin stopped before the change completed. */
@@ -101,6 +102,7 @@ public class Change {
         this.before = before;
         Mutation.Subject subject = mutation.subject();
         setAction(new TimelineEntry.Action(mutation.verb(), subject.kind(), subject.vhost(), subject.name()));
+        assignTopic();
     }
 
     private void setAction(TimelineEntry.Action action) {
@@ -160,7 +162,7 @@ public class Change {
                 entryId(),
                 listedAt.toEpochMilli(),
                 madeAt.toEpochMilli(),
-                Objects.requireNonNullElse(topic, LOCAL),
+                topic(),
                 new TimelineEntry.Author(userName, via, node),
                 new TimelineEntry.Action(verb, kind, vhost, name),
                 new TimelineEntry.Result(
@@ -180,6 +182,19 @@ public class Change {
         outcome = newOutcome;
         reason = newReason;
         after = stateAfter;
+        assignTopic();
+    }
+
+    private void assignTopic() {
+        topic = Topics.of(toEntry());
+    }
+
+    String topic() {
+        return Objects.requireNonNullElse(topic, LOCAL);
+    }
+
+    Instant listedAt() {
+        return listedAt;
     }
 
     public @Nullable Long id() {

@@ -1,16 +1,23 @@
 package io.leveret.admin.history;
 
+import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.timeline.QueueSet;
+import io.leveret.model.timeline.Repeats;
+import io.leveret.model.timeline.Severity;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelineText;
+import io.leveret.model.timeline.Topics;
 import io.leveret.model.view.TimelineView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,9 +27,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** A change or cluster event in the history list. {@code entry} is restricted to what the current user may see. */
-public record ChangeRow(Change change, TimelineEntry entry) {
+public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
     ChangeRow(Change change) {
-        this(change, change.toEntry());
+        this(change.toEntry(), null);
+    }
+
+    ChangeRow(TimelineListing.Row row) {
+        this(row.entry(), row.repeats());
     }
 
     /** A key whose value changed. A missing value is an empty string. */
@@ -31,15 +42,53 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     private static final Set<String> POLICIES = Set.of("policy", "operator policy");
 
     public String when() {
-        return Formats.time(change.madeAt());
+        return Formats.time(Instant.ofEpochMilli(entry.time()));
+    }
+
+    public String day() {
+        return when().substring(0, when().indexOf(' '));
+    }
+
+    public String timeOfDay() {
+        return when().substring(when().indexOf(' ') + 1);
+    }
+
+    /** Returns the label of a warning or an error, or null. */
+    public @Nullable Pill severity() {
+        Severity severity = Severity.of(entry);
+        return severity == Severity.INFO ? null : Pill.of(severity == Severity.ERROR ? "bad" : "warn", severity.word());
+    }
+
+    /** Returns a phrase such as "250 times between ...", or an empty string. */
+    public String repeats() {
+        return folded == null ? "" : folded.text();
+    }
+
+    /** Returns the link to the separate entries of the period that this row stands for. */
+    public String repeatsLink() {
+        Repeats repeats = Objects.requireNonNull(folded);
+        Map<String, String> filters = new TreeMap<>(Map.of(
+                "fold", "false",
+                "since", repeats.since(),
+                "until", repeats.until(),
+                "user", entry.author().user(),
+                "kind", entry.action().kind()));
+        if (Topics.ALL.contains(Topics.of(entry))) {
+            filters.put("topic", Topics.of(entry));
+        }
+        if (repeats.objects() == 1) {
+            filters.putAll(Map.of(
+                    "vhost", entry.action().vhost(), "name", entry.action().name()));
+        }
+        return "/history?" + PageQuery.toQueryString(filters);
     }
 
     public String who() {
-        return switch (change.via()) {
-            case TimelineEntry.Author.API -> change.userName() + ", by API";
+        return switch (entry.author().via()) {
+            case TimelineEntry.Author.API -> entry.author().user() + ", by API";
             case TimelineEntry.Author.CLI -> "CLI on " + entry.author().node();
             case TimelineEntry.Author.NODE -> "the cluster";
-            default -> change.userName();
+            default -> entry.author().user();
         };
     }
 
@@ -68,7 +117,10 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     }
 
     TimelineView view() {
-        return TimelineView.of(entry, parseRedacted(change.before()), parseRedacted(change.after()));
+        return TimelineView.of(
+                new TimelineListing.Row(entry, folded),
+                parseRedacted(entry.result().before()),
+                parseRedacted(entry.result().after()));
     }
 
     private static @Nullable Object parseRedacted(@Nullable String json) {
@@ -77,49 +129,58 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     }
 
     public Pill outcome() {
-        return switch (change.outcome()) {
+        return switch (Change.Outcome.valueOf(entry.result().outcome().toUpperCase(Locale.ROOT))) {
             case DONE -> Pill.of("ok", "done");
             case REFUSED -> new Pill("warn", "refused", reason());
-            case UNAVAILABLE -> new Pill("bad", "not sent", reason());
-            case UNKNOWN -> new Pill("bad", "outcome unknown", reason());
-            case STARTED -> new Pill("bad", "outcome unknown", "the admin stopped before the response");
+            case UNAVAILABLE -> new Pill("warn", "not sent", reason());
+            case UNKNOWN -> new Pill("warn", "outcome unknown", reason());
+            case STARTED -> new Pill("warn", "outcome unknown", "the admin stopped before the response");
         };
     }
 
     public String reason() {
-        return ErrorMessages.inWords(PasswordRedactor.redact(Objects.requireNonNullElse(change.reason(), "")));
+        return ErrorMessages.inWords(PasswordRedactor.redact(
+                Objects.requireNonNullElse(entry.result().reason(), "")));
     }
 
     public String objectLink() {
-        return Paths.history(change.kind(), change.vhost(), change.name());
+        return Paths.history(
+                entry.action().kind(), entry.action().vhost(), entry.action().name());
     }
 
     public boolean isDone() {
-        return change.outcome() == Change.Outcome.DONE;
+        return entry.result().outcome().equals(TimelineEntry.Result.DONE);
     }
 
     /** Whether the change can be undone. Only policies can, as the history stores no messages or passwords. */
     public boolean mayRollBack() {
         return isDone()
-                && POLICIES.contains(change.kind())
-                && !TimelineEntry.Result.NOT_STORED.equals(change.before())
+                && POLICIES.contains(entry.action().kind())
+                && !TimelineEntry.Result.NOT_STORED.equals(entry.result().before())
                 && !differences().isEmpty();
     }
 
     /** Returns the version of the policy before this change. */
     public PolicyVersion earlier() {
         return new PolicyVersion(
-                change.kind().equals("policy") ? "policies" : "operator-policies",
-                change.vhost(),
-                change.name(),
-                Objects.requireNonNullElse(change.before(), ""));
+                entry.action().kind().equals("policy") ? "policies" : "operator-policies",
+                entry.action().vhost(),
+                entry.action().name(),
+                Objects.requireNonNullElse(entry.result().before(), ""));
+    }
+
+    public String differencesTitle() {
+        if (entry.result().after() == null) {
+            return "What was deleted";
+        }
+        return entry.result().before() == null ? "What was set" : "What changed";
     }
 
     public String rollBackText() {
-        if (change.before() == null) {
+        if (entry.result().before() == null) {
             return "Undo: delete it";
         }
-        return change.after() == null ? "Undo: create it again" : "Undo: restore the previous version";
+        return entry.result().after() == null ? "Undo: create it again" : "Undo: restore the previous version";
     }
 
     /** Returns the keys whose values changed. A policy's definition is compared key by key. */
@@ -127,8 +188,8 @@ public record ChangeRow(Change change, TimelineEntry entry) {
         if (!isDone()) {
             return List.of();
         }
-        Map<String, Object> before = flatten(change.before());
-        Map<String, Object> after = flatten(change.after());
+        Map<String, Object> before = flatten(entry.result().before());
+        Map<String, Object> after = flatten(entry.result().after());
         Set<String> keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
         List<Difference> differences = new ArrayList<>();

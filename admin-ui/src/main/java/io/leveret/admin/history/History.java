@@ -2,70 +2,78 @@ package io.leveret.admin.history;
 
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.page.DeletionLog;
-import java.util.ArrayList;
-import java.util.HashSet;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineListing;
+import io.leveret.model.timeline.TimelineQuery;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.dao.DataAccessException;
-import org.springframework.data.domain.PageRequest;
-import org.springframework.data.domain.Pageable;
-import org.springframework.data.domain.Sort;
 import org.springframework.stereotype.Component;
 
 /** Reads the change history. It first imports new entries from the cluster, so that all admin instances agree. */
 @Component
 public class History implements DeletionLog {
-    private static final Sort NEWEST_FIRST = Sort.by(Sort.Direction.DESC, "listedAt", "id");
-    private static final int ROWS_PER_READ = 1_000;
+    private static final int ROWS_PER_READ = 500;
+    private static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
 
     private final ChangeRepository changes;
     private final TimelineImporter importer;
+    private final Clock clock;
 
-    History(ChangeRepository changes, TimelineImporter importer) {
+    History(ChangeRepository changes, TimelineImporter importer, Clock clock) {
         this.changes = changes;
         this.importer = importer;
+        this.clock = clock;
     }
-
-    /** A history filter. An empty {@code kind} or {@code name} matches all. */
-    record Selection(String kind, String vhost, String name) {}
 
     /** The rows to display. {@code isCurrent} is false if they may be stale because the cluster was unreachable. */
-    record Listing(List<ChangeRow> rows, boolean isCurrent) {}
+    record Listing(TimelineListing page, boolean isCurrent) {
+        List<ChangeRow> rows() {
+            return page.rows().stream().map(ChangeRow::new).toList();
+        }
+    }
 
-    /** Returns the latest rows, newest first, without access filtering. */
+    /** Returns the first rows of the default listing, without access filtering. */
     public List<ChangeRow> newest(int count) {
-        importer.catchUp();
-        return changes.findAllBy(PageRequest.of(0, count, NEWEST_FIRST)).stream()
-                .map(ChangeRow::new)
-                .toList();
-    }
-
-    /** Returns the latest rows that the user may see, newest first. */
-    Listing listVisible(SignedInUser user, Selection selection, int count) {
         boolean isCurrent = importer.catchUp();
-        List<ChangeRow> rows = new ArrayList<>();
-        Set<Long> seenIds = new HashSet<>();
-        Pageable page = PageRequest.of(0, user.isAdministrator() ? count : ROWS_PER_READ, NEWEST_FIRST);
-        for (boolean hasMore = true; hasMore && rows.size() < count; page = page.next()) {
-            List<Change> batch = readPage(selection, page);
-            // A concurrent insert shifts rows into the next page, so skip duplicates.
-            batch.stream()
-                    .filter(change -> seenIds.add(change.id()))
-                    .forEach(change -> TimelineAccessFilter.visiblePart(change.toEntry(), user)
-                            .ifPresent(part -> rows.add(new ChangeRow(change, part))));
-            hasMore = batch.size() == page.getPageSize();
-        }
-        return new Listing(rows.stream().limit(count).toList(), isCurrent);
+        TimelineQuery query = parseQuery(Map.of("last", Integer.toString(count)));
+        return new Listing(TimelineListing.of(read(query, false).iterator(), query), isCurrent).rows();
     }
 
-    private List<Change> readPage(Selection selection, Pageable page) {
-        if (selection.kind().isEmpty()) {
-            return changes.findAllBy(page);
-        }
-        return selection.name().isEmpty()
-                ? changes.findByKind(selection.kind(), page)
-                : changes.findByKindAndVhostAndName(selection.kind(), selection.vhost(), selection.name(), page);
+    /** Throws a user-facing {@link IllegalArgumentException} for a bad parameter. */
+    TimelineQuery parseQuery(Map<String, String> parameters) {
+        return TimelineQuery.parse(parameters, clock.millis());
+    }
+
+    /** Lists what the user may see. Counting the traffic that the query hides requires reading it. */
+    Listing listVisible(SignedInUser user, TimelineQuery query, boolean countsHiddenTraffic) {
+        boolean isCurrent = importer.catchUp();
+        Stream<TimelineEntry> visible = read(query, countsHiddenTraffic)
+                .flatMap(entry -> TimelineAccessFilter.visiblePart(entry, user).stream());
+        return new Listing(TimelineListing.of(visible.iterator(), query), isCurrent);
+    }
+
+    /** Lazily reads the rows that may match the query, newest first. */
+    private Stream<TimelineEntry> read(TimelineQuery query, boolean needsHiddenTraffic) {
+        String omitted = query.hidesTraffic() && !needsHiddenTraffic ? TimelineEntry.TRAFFIC : "";
+        return Stream.iterate(
+                        changes.findOlder(END_OF_TIME, 0, query.kind(), query.name(), omitted, ROWS_PER_READ),
+                        batch -> !batch.isEmpty(),
+                        batch -> {
+                            Change last = batch.get(batch.size() - 1);
+                            long id = Objects.requireNonNull(last.id());
+                            return batch.size() < ROWS_PER_READ
+                                    ? List.of()
+                                    : changes.findOlder(
+                                            last.listedAt(), id, query.kind(), query.name(), omitted, ROWS_PER_READ);
+                        })
+                .flatMap(List::stream)
+                .map(Change::toEntry);
     }
 
     /** Finds a row by its timeline entry id, or by its numeric id in the local database. */
@@ -79,11 +87,11 @@ public class History implements DeletionLog {
     public Optional<String> lastDeletion(String kind, String vhost, String name) {
         importer.catchUp();
         try {
-            return changes.findByKindAndVhostAndName(kind, vhost, name, PageRequest.of(0, 1, NEWEST_FIRST)).stream()
+            return changes.findFirstByKindAndVhostAndNameAndVerbInAndOutcomeOrderByListedAtDescIdDesc(
+                            kind, vhost, name, List.of("save", "delete"), Change.Outcome.DONE)
+                    .filter(change -> change.verb().equals("delete"))
                     .map(ChangeRow::new)
-                    .filter(row -> row.isDone() && row.change().verb().equals("delete"))
-                    .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
-                    .findFirst();
+                    .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".");
         } catch (DataAccessException e) {
             // The deletion notice is optional, so show the "not found" page without it.
             return Optional.empty();

@@ -9,20 +9,24 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.ErrorMessages;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.timeline.TimelineEntry.Action;
+import io.leveret.model.timeline.TimelineQuery;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The Admin &gt; History page, which lists changes and cluster events. */
+/** The History page, which lists changes and cluster events. */
 @Page
 class HistoryPages {
-    private static final int MAX_ROWS = 200;
+    private static final String ROWS_PER_PAGE = "100";
 
     private final History history;
     private final BrokerCommands commands;
@@ -33,16 +37,28 @@ class HistoryPages {
     }
 
     @GetMapping("/history")
-    String list(
-            @RequestParam(defaultValue = "") String kind,
-            @RequestParam(defaultValue = "") String vhost,
-            @RequestParam(defaultValue = "") String name,
-            @ModelAttribute("frame") PageFrame frame,
-            Model model) {
-        History.Listing listing = history.listVisible(frame.user(), new History.Selection(kind, vhost, name), MAX_ROWS);
-        model.addAttribute("rows", listing.rows());
-        model.addAttribute("isCurrent", listing.isCurrent());
-        model.addAttribute("object", kind.isEmpty() ? "" : kind + " " + name + (vhost.isEmpty() ? "" : " in " + vhost));
+    String list(@ModelAttribute("frame") PageFrame frame, Model model) {
+        model.addAttribute("filters", new HistoryFilters(frame.query()));
+        Map<String, String> parameters = new HashMap<>(frame.query().parameters());
+        parameters.putIfAbsent("last", ROWS_PER_PAGE);
+        TimelineQuery query;
+        try {
+            query = history.parseQuery(parameters);
+        } catch (IllegalArgumentException e) {
+            model.addAttribute("problem", e.getMessage() + ".");
+            return "history/list";
+        }
+        History.Listing listing = history.listVisible(frame.user(), query, true);
+        List<ChangeRow> rows = listing.rows();
+        model.addAttribute("rows", rows)
+                .addAttribute("isStale", !listing.isCurrent())
+                .addAttribute("hiddenTraffic", listing.page().hiddenTraffic())
+                .addAttribute(
+                        "next",
+                        listing.page().hasMore()
+                                ? TimelineQuery.cursorOf(
+                                        rows.get(rows.size() - 1).entry())
+                                : null);
         return "history/list";
     }
 
@@ -55,21 +71,21 @@ class HistoryPages {
                     "refused", "Change " + id + " is not a completed change of a policy in this history.");
             return "redirect:/history";
         }
-        Change change = row.change();
+        Action change = row.entry().action();
         if (change.kind().equals("policy")) {
             NoAccessException.requirePolicyAccess(frame.user(), change.vhost());
         } else {
             NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
         ControlPath path = ControlPath.of(row.earlier().path(), change.vhost(), change.name());
-        Map<String, Object> before = Json.parseObject(change.before());
+        Map<String, Object> before = Json.parseObject(row.entry().result().before());
         try {
             commands.apply(
                     before.isEmpty()
                             ? Mutation.delete(change.kind(), change.vhost(), change.name(), path)
                             : Mutation.put(change.kind(), change.vhost(), change.name(), path, before));
             flash.addFlashAttribute(
-                    "done", "Policy " + change.name() + " in " + change.vhost() + " is as it was before.");
+                    "done", "Policy " + Formats.qualified(change.name(), change.vhost()) + " is as it was before.");
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", ErrorMessages.inWords(e.error().reason()));
         }

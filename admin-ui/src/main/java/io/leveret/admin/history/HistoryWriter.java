@@ -1,6 +1,7 @@
 package io.leveret.admin.history;
 
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.Topics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class HistoryWriter {
 
     void insert(Change change) {
         changes.save(change);
-        markForPruning(Change.LOCAL);
+        markForPruning(change.topic());
     }
 
     private synchronized void markForPruning(String topic) {
@@ -46,6 +47,7 @@ class HistoryWriter {
         changes.findByEntryId(entryId).filter(row -> !row.isImported()).ifPresent(row -> {
             update.accept(row);
             changes.save(row);
+            topicsToPrune.add(row.topic());
         });
     }
 
@@ -62,7 +64,7 @@ class HistoryWriter {
             }
             if (row == null || row.isSupersededBy(entry)) {
                 changed.add((row == null ? new Change() : row).copyFrom(entry));
-                topicsToPrune.add(entry.topic());
+                topicsToPrune.add(Topics.of(entry));
             }
         }
         changes.saveAll(changed);
@@ -92,7 +94,9 @@ class HistoryWriter {
     }
 
     synchronized void prune() {
-        topicsToPrune.forEach(topic -> changes.keepNewest(topic, MAX_ROWS));
+        topicsToPrune.stream()
+                .filter(topic -> changes.countByTopic(topic) > MAX_ROWS)
+                .forEach(topic -> changes.prune(topic, MAX_ROWS, Topics.PROTECTED_REPEATS));
         topicsToPrune.clear();
     }
 }

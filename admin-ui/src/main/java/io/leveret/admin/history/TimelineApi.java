@@ -3,11 +3,13 @@ package io.leveret.admin.history;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
+import io.leveret.admin.web.page.PageQuery;
+import io.leveret.model.timeline.TimelineQuery;
 import io.leveret.model.view.TimelineView;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RequestParam;
 
 /** Serves /api/timeline. */
 @Api
@@ -22,25 +24,17 @@ class TimelineApi {
     }
 
     @GetMapping("/timeline")
-    ResponseEntity<Object> list(
-            @RequestParam(defaultValue = "") String kind,
-            @RequestParam(defaultValue = "") String vhost,
-            @RequestParam(defaultValue = "") String name,
-            @RequestParam(defaultValue = "200") String last,
-            SignedInUser user) {
-        if ((kind.isEmpty() && !name.isEmpty()) || (name.isEmpty() && !vhost.isEmpty())) {
-            throw ApiException.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
-        }
-        History.Listing listing = history.listVisible(user, new History.Selection(kind, vhost, name), parseLimit(last));
+    ResponseEntity<Object> list(HttpServletRequest request, SignedInUser user) {
+        History.Listing listing = history.listVisible(user, parseQuery(request), false);
         List<TimelineView> items = listing.rows().stream().map(ChangeRow::view).toList();
         return listing.isCurrent()
                 ? ResponseEntity.ok(items)
                 : ResponseEntity.ok().header(STALE_HEADER, "true").body(items);
     }
 
-    private static int parseLimit(String last) {
+    private TimelineQuery parseQuery(HttpServletRequest request) {
         try {
-            return TimelineView.last(last);
+            return history.parseQuery(PageQuery.of(request).parameters());
         } catch (IllegalArgumentException e) {
             throw ApiException.badRequest(String.valueOf(e.getMessage()));
         }

@@ -71,7 +71,9 @@ class Charts {
                         instants,
                         List.of(
                                 series("Ready", samples, Sample::ready, ""),
-                                series("Unacked", samples, Sample::unacked, ""), series("Total", samples, sample -> sample.ready() + sample.unacked(), "")), events),
+                                series("Unacked", samples, Sample::unacked, ""),
+                                series("Total", samples, sample -> sample.ready() + sample.unacked(), "")),
+                        events),
                 Chart.of(
                         "message-rates",
                         "Message rates",
@@ -79,7 +81,8 @@ class Charts {
                         List.of(
                                 series("Incoming", samples, Sample::published, "/s"),
                                 series("Deliver", samples, Sample::delivered, "/s"),
-                                series("Ack", samples, Sample::acked, "/s")), events));
+                                series("Ack", samples, Sample::acked, "/s")),
+                        events));
     }
 
     /** Returns an event for each node that this admin saw go down, and that has not returned. */
@@ -96,7 +99,13 @@ class Charts {
 
     private static Sample toSample(Instant now, OverviewView overview) {
         MessageStats stats = overview.messageStats();
-        return new Sample(now, overview.queueTotals().ready(), overview.queueTotals().unacked(), stats.perSecond(Counter.PUBLISH), stats.perSecond(Counter.DELIVER_GET), stats.perSecond(Counter.ACK));
+        return new Sample(
+                now,
+                overview.queueTotals().ready(),
+                overview.queueTotals().unacked(),
+                stats.perSecond(Counter.PUBLISH),
+                stats.perSecond(Counter.DELIVER_GET),
+                stats.perSecond(Counter.ACK));
     }
 
     private List<Sample> fetchSamples(Duration span) {

@@ -121,10 +121,14 @@ class ClusterPage {
                         PlacementRow.Layout.of(group, nodes, clock).key());
         ListedQueue.Order order =
                 query.value("sort").equals("name") ? ListedQueue.Order.byName() : ListedQueue.Order.bySafety();
-        TableList<ListedQueue> page = ListedQueue.page(groups, group -> {
+        TableList<ListedQueue> page = ListedQueue.page(
+                groups,
+                group -> {
                     boolean matches = matchesLeader.and(matchesPlacement).test(group);
                     return name -> matches;
-                }, order, request);
+                },
+                order,
+                request);
         return page.withRows(page.rows().stream()
                 .map(queue -> RiskRow.of(queue, nodes, clock))
                 .toList());
@@ -155,8 +159,7 @@ class ClusterPage {
             rebalanceConfirmation(frame.cluster(), leadersOnly).requireConfirmed(fields);
         }
         commands.apply(ClusterMutations.rebalance(null, leadersOnly));
-        flash.addFlashAttribute(
-                "done", "Rebalancing has started. This page shows where the replicas and leaders are.");
+        flash.addFlashAttribute("done", "Rebalancing has started. This page shows where the replicas and leaders are.");
     }
 
     private Confirmation rebalanceConfirmation(ClusterState cluster, boolean leadersOnly) {
@@ -226,7 +229,8 @@ class ClusterPage {
         model.addAttribute("dead", node.isRunning() ? List.of() : downNotices(name, frame));
         model.addAttribute("alarms", AlarmBanners.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name, CurrentValues.of(node)));
+        model.addAttribute(
+                "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name, CurrentValues.of(node)));
         return "node/page";
     }
 

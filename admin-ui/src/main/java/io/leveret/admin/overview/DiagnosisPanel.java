@@ -41,6 +41,8 @@ public record DiagnosisPanel(List<Row> rows, long total, String gap) {
         return new DiagnosisPanel(
                 rows,
                 list.total(),
-                unknown.isEmpty() ? "" : "No diagnoses from " + unknown + ": a node must respond, and run release 1.2.0 or later.");
+                unknown.isEmpty()
+                        ? ""
+                        : "No diagnoses from " + unknown + ": a node must respond, and run release 1.2.0 or later.");
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** A row of the "What is safe" panel, which shows the impact of losing one node on the queues. */
 public record LossRow(NodeLoss loss, String shortNode) {
-    
 
     public String node() {
         return loss.node();

@@ -76,7 +76,11 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         boolean isUrgent = !cluster.isHealthy()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != Verdict.ONE_COPY);
         return new SafetyPanel(
-                Verdicts.summary(cluster, counts), groups, losses.stream().allMatch(row -> row.loss().isHarmless()) ? List.of() : losses, describeOthers(counts, cluster), isUrgent);
+                Verdicts.summary(cluster, counts),
+                groups,
+                losses.stream().allMatch(row -> row.loss().isHarmless()) ? List.of() : losses,
+                describeOthers(counts, cluster),
+                isUrgent);
     }
 
     private static Group group(SafetyReason reason, List<QueueSafety> queues) {

@@ -33,7 +33,7 @@ public record PendingSync(String vhost, String policy, long queues) {
     }
 
     public String title() {
-        return Formats.qualified(policy.isEmpty() ? "An operator policy" : "Policy " + policy, vhost) + " leaves mirrors of "
-                + Formats.count(queues, "queue") + " unsynchronised";
+        return Formats.qualified(policy.isEmpty() ? "An operator policy" : "Policy " + policy, vhost)
+                + " leaves mirrors of " + Formats.count(queues, "queue") + " unsynchronised";
     }
 }

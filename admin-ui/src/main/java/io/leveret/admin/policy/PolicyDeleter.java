@@ -122,7 +122,8 @@ final class PolicyDeleter {
     }
 
     private static void flashSuccess(Target target, String state, RedirectAttributes flash) {
-        flash.addFlashAttribute("done", "Policy " + Formats.qualified(target.name(), target.vhost()) + " " + state + ".");
+        flash.addFlashAttribute(
+                "done", "Policy " + Formats.qualified(target.name(), target.vhost()) + " " + state + ".");
         flash.addFlashAttribute("doneLink", Paths.history(target.kind(), target.vhost(), target.name()));
     }
 }

@@ -159,7 +159,8 @@ class PolicyPages {
         }
         String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
         flash.addFlashAttribute(
-                "done", ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + shortfalls).strip());
+                "done",
+                ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + shortfalls).strip());
         flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
         return "redirect:/" + path;
     }

@@ -34,6 +34,7 @@ class StandbyPageTest extends WithoutBrowserTest {
 
         assertThat(get("/replication").body())
                 .contains("active in both clusters", "is active both here and there")
-                .containsSubsequence("Followers of virtual host shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
+                .containsSubsequence(
+                        "Followers of virtual host shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
     }
 }

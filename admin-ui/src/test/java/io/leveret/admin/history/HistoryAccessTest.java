@@ -23,6 +23,9 @@ class HistoryAccessTest extends AdminTest {
     @Autowired
     private History recorded;
 
+    @Autowired
+    private ChangeRepository changes;
+
     @Test
     void theHistoryShowsOnlyWhatItsReaderMaySeeElsewhereAndNoPasswords() throws Exception {
         Map<String, String> shovel = Map.of("src-uri", "amqp://u:secret@elsewhere", "src-queue", "q");
@@ -62,7 +65,10 @@ class HistoryAccessTest extends AdminTest {
                     return FakeNode.empty(204);
                 });
         put("DELETE", "/api/policies/%2F/ttl", "");
-        String undo = "/history/" + recorded.newest(1).get(0).change().id() + "/undo";
+        String undo = "/history/"
+                + changes.findByEntryId(recorded.newest(1).get(0).entry().id())
+                        .orElseThrow()
+                        .id() + "/undo";
 
         assertThat(PageClient.loggedIn(port, "mgt").post(undo, "").statusCode()).isEqualTo(403);
         assertThat(NODE.changes()).extracting(FakeNode.Received::method).containsExactly("DELETE");

@@ -108,13 +108,80 @@ class TimelineImporterTest extends AdminTest {
         table.importEntries(List.of(failover(List.of())));
         sql.update("""
                 insert into change_made (made_at, listed_at, topic, user_name, via, verb, kind, vhost, name, outcome)
-                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', '', 'DONE' from system_range(1, ?)""", HistoryWriter.MAX_ROWS);
+                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', x, 'DONE' from system_range(1, ?)""", HistoryWriter.MAX_ROWS);
         table.importEntries(List.of(policy("oldest", 1, "api", DONE)));
 
         table.prune();
 
         assertThat(changes.count()).isEqualTo(HistoryWriter.MAX_ROWS + 2L);
         assertThat(changes.findByEntryId("oldest")).isEmpty();
+    }
+
+    @Test
+    void aFullTopicLosesRepeatsFirst() {
+        table.importEntries(List.of(policy("oldest", 1, "api", DONE)));
+        insert(HistoryWriter.MAX_ROWS + 5, "settings", "import", "/");
+
+        table.prune();
+
+        assertThat(changes.count()).isEqualTo(HistoryWriter.MAX_ROWS);
+        assertThat(changes.findByEntryId("oldest")).isPresent();
+    }
+
+    @Test
+    void requestsThatReachedNoNodeAreRetainedApartFromChanges() {
+        Mutation.Subject queue = new Mutation.Subject("queue", "/", "q", null);
+        for (String verb : List.of("publish to", "purge", "synchronise")) {
+            Mutation mutation = Mutation.action(verb, queue, "POST", ControlPath.of("queues"), null);
+            table.insert(new Change(verb, Instant.EPOCH, "ops", "api", mutation, null));
+        }
+        table.complete("synchronise", row -> row.complete(Change.Outcome.UNAVAILABLE, "no node", null));
+
+        assertThat(sql.queryForList("select topic from change_made order by id", String.class))
+                .containsExactly("traffic", "local", "refused");
+    }
+
+    @Test
+    void theTrafficOfRelease110IsHiddenAndCountedOnlyInTheUsersVhosts() throws Exception {
+        table.importEntries(List.of(policy("1", 1, "api", DONE)));
+        insert(1_200, "operations", "publish to", "/");
+        insert(300, "operations", "publish to", "foreign");
+
+        assertThat(page("guest"))
+                .contains("delete policy old", "1,500 requests")
+                .doesNotContain("publish to");
+        assertThat(page("mgt")).contains("delete policy old", "1,200 requests");
+        assertThat(PageClient.loggedIn(port, "mgt").get("/history?topic=all").body())
+                .contains("delete policy old", "1,200 times between");
+        assertThat(history.newest(1)).extracting(ChangeRow::what).containsExactly("delete policy old in /");
+    }
+
+    @Test
+    void thePageLinksToOlderEntriesAndNamesABadFilter() throws Exception {
+        table.importEntries(List.of(policy("1", 1, "api", DONE), event("down", List.of())));
+        PageClient browser = PageClient.loggedIn(port, "guest");
+
+        assertThat(browser.get("/history?last=1").body())
+                .contains("went down", ">error<", "href=\"/history?last=1&amp;cursor=1_down\"")
+                .doesNotContain("policy old");
+        assertThat(browser.get("/history?last=1&cursor=1_down").body())
+                .contains("policy old", ">Newest<")
+                .doesNotContain("went down", ">Older<");
+        assertThat(browser.get("/history?since=soon").body()).contains("must be an age", "value=\"soon\"");
+    }
+
+    @Test
+    void aRefusedRequestDoesNotHideWhoDeletedAnObject() {
+        table.importEntries(
+                List.of(policy("1", 1, "api", DONE), policy("2", 2, "cli", new Result("refused", "no", null, null))));
+
+        assertThat(history.lastDeletion("policy", "/", "old")).get().asString().contains("by ops");
+    }
+
+    private void insert(int count, String topic, String verb, String vhost) {
+        sql.update("""
+                insert into change_made (made_at, listed_at, topic, user_name, via, verb, kind, vhost, name, outcome)
+                select now(), dateadd(second, x, now()), ?, 'app', 'api', ?, 'queue', ?, 'q', 'DONE' from system_range(1, ?)""", topic, verb, vhost, count);
     }
 
     @Test

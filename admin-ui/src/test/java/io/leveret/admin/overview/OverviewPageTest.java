@@ -56,7 +56,7 @@ class OverviewPageTest extends AdminTest {
 
         assertThat(PageClient.loggedIn(port, "mgt").get("/?span=1+week").body())
                 // The axes end above the sampled 43,210 messages, and above the sampled rate of 154 per second.
-.contains(">50 k</text>", ">200</text>", ">1 hour<")
+                .contains(">50 k</text>", ">200</text>", ">1 hour<")
                 .doesNotContain(">1 day<");
         assertThat(NODE.received())
                 .filteredOn(request -> request.target().startsWith("/overview?recent"))

@@ -215,7 +215,14 @@ final class BrokerComponents {
                 deps.randomness(),
                 deps.config().isTlsRequired());
         return new Timeline(
-                new Timeline.Dependencies(file, deps.clusterId(), deps.store(), peers, deps.clock(), deps.randomness()),
+                new Timeline.Dependencies(
+                        file,
+                        deps.clusterId(),
+                        deps.store(),
+                        peers,
+                        deps.clock(),
+                        deps.randomness(),
+                        deps.replicas().totals()::evictionCause),
                 faultHandler);
     }
 

@@ -3,6 +3,7 @@ package io.leveret.model.timeline;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,19 +22,24 @@ public record QueueSet(String effect, String vhost, int count, List<String> name
 
     /** The effect of an event on a queue, ordered from worst to best. */
     public enum Effect {
-        DELETED("deleted, being transient"),
-        UNCLEAN("promoted without being synchronised"),
-        FORCED("promoted by force"),
-        LEADERLESS("without a leader"),
-        RECOVERED("recovered from disk"),
-        PROMOTED("promoted"),
-        MOVED("moved as planned"),
-        MERGED("with older messages back"),
-        SYNCHRONISED("synchronised");
+        LOST(Severity.ERROR, "whose messages are lost"),
+        POSSIBLY_LOST(Severity.ERROR, "that may have lost messages"),
+        DELETED(Severity.ERROR, "deleted, being transient"),
+        UNCLEAN(Severity.ERROR, "promoted without being synchronised"),
+        FORCED(Severity.ERROR, "promoted by force"),
+        LEADERLESS(Severity.ERROR, "without a leader"),
+        EVICTED(Severity.WARNING, "with one in-sync replica fewer"),
+        RECOVERED(Severity.INFO, "recovered from disk"),
+        PROMOTED(Severity.INFO, "promoted"),
+        MOVED(Severity.INFO, "moved as planned"),
+        MERGED(Severity.INFO, "with older messages back"),
+        SYNCHRONISED(Severity.INFO, "synchronised");
 
+        private final Severity severity;
         private final String phrase;
 
-        Effect(String phrase) {
+        Effect(Severity severity, String phrase) {
+            this.severity = severity;
             this.phrase = phrase;
         }
 
@@ -44,11 +50,17 @@ public record QueueSet(String effect, String vhost, int count, List<String> name
 
     /** Returns a phrase such as "3 queues promoted". */
     public static String text(String effect, int count) {
-        String phrase = Stream.of(Effect.values())
-                .filter(known -> known.word().equals(effect))
-                .map(known -> known.phrase)
-                .findAny()
-                .orElse(effect);
+        String phrase = find(effect).map(known -> known.phrase).orElse(effect);
         return String.format(Locale.ROOT, "%,d %s %s", count, count == 1 ? "queue" : "queues", phrase);
+    }
+
+    static Severity severityOf(String effect) {
+        return find(effect).map(known -> known.severity).orElse(Severity.INFO);
+    }
+
+    private static Optional<Effect> find(String effect) {
+        return Stream.of(Effect.values())
+                .filter(known -> known.word().equals(effect))
+                .findAny();
     }
 }

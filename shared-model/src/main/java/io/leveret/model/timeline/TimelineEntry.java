@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param id a UUID, identical on every node and admin server
  * @param order the sort key: the time, increased if necessary to sort after the recording node's earlier entries
  * @param time milliseconds since the epoch, by the clock of the recording node
- * @param topic the category. Each has its own size limit, so that a flood in one does not evict the others
+ * @param topic the category as it was recorded. Readers use {@link Topics#of}
  * @param queues the queues affected by an event
  */
 public record TimelineEntry(
@@ -26,6 +26,10 @@ public record TimelineEntry(
     public static final String SETTINGS = "settings";
     public static final String CLUSTER = "cluster";
     public static final String OPERATIONS = "operations";
+    public static final String REFUSED = "refused";
+
+    /** The topic of publishes and gets by programs, and of requests that changed nothing. */
+    public static final String TRAFFIC = "traffic";
 
     /** Request header with the entry id that the admin server has assigned to the requested change. */
     public static final String ID_HEADER = "Leveret-Change";
@@ -40,6 +44,11 @@ public record TimelineEntry(
         Objects.requireNonNull(action);
         Objects.requireNonNull(result);
         queues = List.copyOf(queues);
+    }
+
+    /** Returns a copy with the topic that {@link Topics} assigns, so that nodes of release 1.1.0 retain it there too. */
+    public TimelineEntry withAssignedTopic() {
+        return new TimelineEntry(id, order, time, Topics.of(this), author, action, result, queues);
     }
 
     /** Returns a copy that contains only the queues of the given vhosts. */
@@ -104,6 +113,7 @@ public record TimelineEntry(
         public static final String DONE = "done";
         public static final String REFUSED = "refused";
         public static final String UNKNOWN = "unknown";
+        public static final String UNAVAILABLE = "unavailable";
 
         /** Placeholder for an object state that was not recorded. Undo must not assume that the object was absent. */
         public static final String NOT_STORED = "{\"state\":\"(too large or unreadable, not stored)\"}";

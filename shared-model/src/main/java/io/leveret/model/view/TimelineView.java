@@ -1,13 +1,23 @@
 package io.leveret.model.view;
 
 import io.leveret.model.timeline.QueueSet;
+import io.leveret.model.timeline.Repeats;
+import io.leveret.model.timeline.Severity;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineListing;
+import io.leveret.model.timeline.TimelineQuery;
 import io.leveret.model.timeline.TimelineText;
+import io.leveret.model.timeline.Topics;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of the timeline, as the HTTP API and the CLI show it. See {@link TimelineEntry} for the fields. */
+/**
+ * An entry of the timeline, as the HTTP API and the CLI show it. See {@link TimelineEntry} for the fields.
+ *
+ * @param cursor the value of the parameter {@code cursor} that lists the older entries
+ * @param repeats null unless other entries are folded into this one
+ */
 public record TimelineView(
         String id,
         String time,
@@ -23,12 +33,44 @@ public record TimelineView(
         String reason,
         @Nullable Object before,
         @Nullable Object after,
-        List<QueueSet> queues) {
+        List<QueueSet> queues,
+        String topic,
+        String severity,
+        String cursor,
+        @Nullable Repeats repeats) {
     /** Maximum number of entries in a response. */
-    public static final int LAST_MAX = 1_000;
+    public static final int LAST_MAX = TimelineQuery.MAX_LAST;
+
+    /** The constructor of release 1.1.0. */
+    public TimelineView(
+            String id,
+            String time,
+            String user,
+            String via,
+            String node,
+            String verb,
+            String kind,
+            String vhost,
+            String name,
+            String summary,
+            String outcome,
+            String reason,
+            @Nullable Object before,
+            @Nullable Object after,
+            List<QueueSet> queues) {
+        this(
+                id, time, user, via, node, verb, kind, vhost, name, summary, outcome, reason, before, after, queues, "",
+                "", "", null);
+    }
 
     /** Creates the view of an entry. {@code before} and {@code after} are the changed object's parsed JSON states. */
     public static TimelineView of(TimelineEntry entry, @Nullable Object before, @Nullable Object after) {
+        return of(new TimelineListing.Row(entry, null), before, after);
+    }
+
+    /** Creates the view of a listed entry. */
+    public static TimelineView of(TimelineListing.Row row, @Nullable Object before, @Nullable Object after) {
+        TimelineEntry entry = row.entry();
         String reason = entry.result().reason();
         return new TimelineView(
                 entry.id(),
@@ -45,14 +87,15 @@ public record TimelineView(
                 reason == null ? "" : reason,
                 before,
                 after,
-                entry.queues());
+                entry.queues(),
+                Topics.of(entry),
+                Severity.of(entry).word(),
+                TimelineQuery.cursorOf(entry),
+                row.repeats());
     }
 
     /** Parses the query parameter {@code last}, or throws a user-facing {@link IllegalArgumentException}. */
     public static int last(String text) {
-        if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > LAST_MAX) {
-            throw new IllegalArgumentException("'last' must be a number from 1 to " + LAST_MAX);
-        }
-        return Integer.parseInt(text);
+        return TimelineQuery.parseLast(text);
     }
 }

@@ -1,15 +1,19 @@
 package io.leveret.system.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Schedule;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +44,9 @@ class ScriptsIT {
     static void up() throws Exception {
         data = Files.createTempDirectory(Cluster.HOME.resolve("system-tests/target"), "scripts");
         LocalLogs.watch(data);
-        assertThat(shell("bin/leveret up --nodes 2 --witness")).contains("2 nodes", "rabbit3   witness");
+        assertThat(shell("bin/leveret up --nodes 2 --witness"))
+                .containsSubsequence(
+                        "unpacking", "preparing", "starting", "admin is ready", "2 nodes", "rabbit3   witness");
         shell("bin/leveretctl set_policy ha . '{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}'");
         try (Connection connection = Cluster.connectTo(FIRST_PORT)) {
             Channel channel = connection.createChannel();
@@ -92,6 +98,49 @@ class ScriptsIT {
                 .contains("AMQP listeners are suspended")
                 .doesNotContain(" INFO ");
         assertThat(data.resolve("rabbit1/node.log.1")).content().contains("accepts clients");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rabbit2", "admin"})
+    void aFailedStartPrintsItsCauseAndNothingOfEarlierRuns(String process) throws Exception {
+        boolean isAdmin = process.equals("admin");
+        String setting = isAdmin ? "LEVERET_ADMIN_TRUSTED_PROXIES" : "LEVERET_HEARTBEAT";
+        int port = isAdmin ? 15672 : 25673;
+        shell("bin/leveret stop " + process);
+        for (String command : List.of("start " + process, "up")) {
+            String failing = " bin/leveret " + command + " && exit 1; true";
+            assertThat(shell(setting + "='a/b/c'" + failing))
+                    .contains(process + " has stopped", "cannot start: ", setting)
+                    .doesNotContain(" INFO ", "Nonsense");
+            assertThat(shell("LEVERET_JAVA_OPTS=-XX:+Nonsense" + failing))
+                    .contains("Unrecognized VM option 'Nonsense'")
+                    .doesNotContain(" INFO ", setting);
+            try (ServerSocket occupied = new ServerSocket(port, 50, InetAddress.getByName("127.0.0.1"))) {
+                assertThat(shell(failing)).contains(process + " needs port " + occupied.getLocalPort());
+            }
+        }
+        shell("bin/leveret up");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aLostDiskIsReportedAsLostMessages() throws Exception {
+        shell("""
+                api() { curl -fsS -u guest:guest -X PUT "127.0.0.1:15672/api/$1" -d "${2:-}"; }
+                api vhosts/lossy
+                api queues/lossy/receipts '{"durable":true,"node":"rabbit2@localhost"}'
+                bin/leveret kill rabbit2
+                rm -r "$LEVERET_DATA/rabbit2/data" "$LEVERET_DATA/rabbit2/node.log"
+                LEVERET_JOIN=127.0.0.1:15681 bin/leveret start rabbit2
+                bin/leveretctl -n rabbit2 await_startup""");
+
+        await().untilAsserted(() -> assertThat(shell("bin/leveretctl timeline -p lossy --severity error"))
+                .contains("1 queue whose messages are lost", "empty data directory"));
+        assertThat(data.resolve("rabbit2/node.log"))
+                .content()
+                .containsPattern("the messages of queue .*receipts.* are lost")
+                .doesNotContain("keep its disk");
+        shell("bin/leveretctl delete_vhost lossy; bin/leveretctl sync_queue shop:orders");
     }
 
     @Test

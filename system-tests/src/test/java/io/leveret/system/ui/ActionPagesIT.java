@@ -113,7 +113,7 @@ class ActionPagesIT {
             assertThat(cluster.get("/api/nodes/" + leader).path("being_drained").asBoolean())
                     .isTrue();
             operator.reads("#health.warn", leader.replace("@localhost", "") + " drained");
- operator.clicks("Revive");
+            operator.clicks("Revive");
             operator.reads("main", "accepts clients again");
             cluster.awaitUsable(Cluster.number(leader));
         } finally {

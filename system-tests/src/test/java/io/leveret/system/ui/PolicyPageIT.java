@@ -54,7 +54,7 @@ class PolicyPageIT {
 
     private static void tryChangesThatLoseSomething(Operator operator) throws IOException {
         operator.opens("/operator-policies");
- operator.unfolds("Add / update an operator policy");
+        operator.unfolds("Add / update an operator policy");
         operator.enters("Name", "short");
         operator.enters("Pattern", "^ha\\.");
         operator.enters("Key 1", "max-length");

@@ -112,7 +112,7 @@ class TimelineIT {
                 .contains("save policy bad")
                 .doesNotContain("save user", "permission", "parameter", "joined");
         cluster.api("DELETE", "/api/users/tl", "");
-        for (String query : List.of("last=0", "last=1001", "last=x", "name=a")) {
+        for (String query : List.of("last=0", "last=1001", "last=x", "severity=x")) {
             assertThat(cluster.api("GET", "/api/timeline?" + query, "").status())
                     .as(query)
                     .isEqualTo(400);
@@ -153,6 +153,33 @@ class TimelineIT {
     }
 
     @Test
+    void publishesDisplaceNeitherAPurgeNorAPolicy() throws Exception {
+        cluster.api("PUT", "/api/queues/%2F/wages", "{\"durable\":true}");
+        publish("wages", 3);
+        cluster.policy("wages-cap", "^wages$", "{\"max-length\":1000}");
+        cluster.api("DELETE", "/api/queues/%2F/wages/contents", "");
+        publish("webhooks", 250);
+
+        Alternating browser = new Alternating(List.of(cluster.adminUrl()));
+        assertThat(browser.get("/history"))
+                .contains("purge queue wages", "3 messages were dropped", "policy wages-cap", "Show traffic");
+        assertThat(browser.get("/history?name=webhooks")).contains("250 times between");
+        assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("summary"))
+                .containsExactly("purge queue wages in /", "save policy wages-cap in /");
+        assertThat(cluster.ctl(2, "timeline", "--kind", "queue").out()).contains("purge queue wages");
+    }
+
+    private void publish(String queue, int count) throws Exception {
+        String message = """
+                {"routing_key":"%s","payload":"m","payload_encoding":"string","properties":{}}""".formatted(queue);
+        for (int i = 0; i < count; i++) {
+            assertThat(cluster.api("POST", "/api/exchanges/%2F/amq.default/publish", message)
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void anAlarmHasAnEntryWhenItBeginsAndWhenItEnds() throws Exception {
         ControlApi control = new ControlApi(cluster);
         long usual = cluster.get("/api/nodes/" + Cluster.name(2))
@@ -171,7 +198,7 @@ class TimelineIT {
 
     /** Those of this test, the newest first. */
     private List<JsonNode> entries() throws Exception {
-        return cluster.get("/api/timeline?last=1000").values().stream()
+        return cluster.get("/api/timeline?last=1000&fold=false").values().stream()
                 .takeWhile(each -> !earlier.contains(each.path("id").asString()))
                 .toList();
     }

@@ -16,7 +16,14 @@ import java.util.Locale;
  * @param top the value at the highest grid line
  */
 public record Chart(
-        String id, String title, List<Line> lines, List<String> grid, String middle, String top, Times times, List<Mark> marks) {
+        String id,
+        String title,
+        List<Line> lines,
+        List<String> grid,
+        String middle,
+        String top,
+        Times times,
+        List<Mark> marks) {
 
     /** A line of the chart: its points, split into segments at gaps in time, and its latest value with the unit. */
     public record Line(String name, String css, List<String> segments, String now) {}
@@ -74,7 +81,15 @@ public record Chart(
         for (int i = 0; i <= GRID_LINES; i++) {
             grid.add(formatCoord(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
         }
-        return new Chart(id, title, lines, grid, formatAxisLabel(top / 2), formatAxisLabel(top), times(instants), marks(events, instants));
+        return new Chart(
+                id,
+                title,
+                lines,
+                grid,
+                formatAxisLabel(top / 2),
+                formatAxisLabel(top),
+                times(instants),
+                marks(events, instants));
     }
 
     private static List<Mark> marks(List<Event> events, List<Instant> instants) {
@@ -128,7 +143,7 @@ public record Chart(
             if (isUnknown) {
                 continue;
             }
-            
+
             double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
             points.append(points.length() == 0 ? "" : " ")
                     .append(formatCoord(x(millis, start, end)))

@@ -3,8 +3,8 @@ package io.leveret.admin.web.chart;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.ExchangeView;
-import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.QueueFigures;
@@ -37,7 +37,11 @@ public record CurrentValues(Map<String, Double> byMetric) {
     }
 
     public static CurrentValues of(ConnectionView connection) {
-        return new CurrentValues(Map.of("recv_oct", bytesPerSecond(connection.bytesReceivedRate()), "send_oct", bytesPerSecond(connection.bytesSentRate())));
+        return new CurrentValues(Map.of(
+                "recv_oct",
+                bytesPerSecond(connection.bytesReceivedRate()),
+                "send_oct",
+                bytesPerSecond(connection.bytesSentRate())));
     }
 
     public static CurrentValues of(ChannelView channel) {
@@ -49,7 +53,11 @@ public record CurrentValues(Map<String, Double> byMetric) {
 
     public static CurrentValues of(NodeView node) {
         NodeFigures stats = node.figures();
-        return new CurrentValues(Map.of("mem_used", level(stats == null ? null : stats.memoryUsed()), "disk_free", level(stats == null ? null : stats.diskFree())));
+        return new CurrentValues(Map.of(
+                "mem_used",
+                level(stats == null ? null : stats.memoryUsed()),
+                "disk_free",
+                level(stats == null ? null : stats.diskFree())));
     }
 
     private static Map<String, Double> rates(@Nullable MessageStats stats, Counter... counters) {

@@ -64,7 +64,8 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                                 "Queued messages",
                                 "",
                                 new Metric("Ready", "messages_ready"),
-                                unacked, new Metric("Total", "messages")),
+                                unacked,
+                                new Metric("Total", "messages")),
                         new ChartSpec("Message rates", PER_SECOND, new Metric("Incoming", "publish"), deliver, ack));
             case EXCHANGE ->
                 List.of(new ChartSpec(
@@ -111,12 +112,14 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
      * Fetches the charts from the nodes. The vhost is empty for a cluster-wide object. The caller must have checked
      * access. A failure does not affect the rest of the page.
      */
-    public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name, CurrentValues current) {
+    public static ObjectCharts of(
+            BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name, CurrentValues current) {
         return of(queries, frame, new Subject(kind, vhost, name, current, List.of()), (history, step) -> history);
     }
 
     /** Fetches the charts of a queue, which continue across changes of its leader, and mark them. */
-    public static ObjectCharts ofQueue(BrokerQueries queries, PageFrame frame, QueueView queue, QueueChartHistory past) {
+    public static ObjectCharts ofQueue(
+            BrokerQueries queries, PageFrame frame, QueueView queue, QueueChartHistory past) {
         List<Chart.Event> events = past.leaderChanges(queue).stream()
                 .map(time -> new Chart.Event("New leader", time))
                 .toList();
@@ -127,7 +130,11 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 (history, step) -> past.complete(queue, history, frame.now(), step));
     }
 
-    private static ObjectCharts of(BrokerQueries queries, PageFrame frame, Subject subject, BiFunction<MetricHistoryView, Duration, MetricHistoryView> completer) {
+    private static ObjectCharts of(
+            BrokerQueries queries,
+            PageFrame frame,
+            Subject subject,
+            BiFunction<MetricHistoryView, Duration, MetricHistoryView> completer) {
         String span = AXES_BY_SPAN.containsKey(frame.query().value("span"))
                 ? frame.query().value("span")
                 : TEN_MINUTES;
@@ -135,7 +142,9 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
         Duration step = axis.step();
         Duration age = step.multipliedBy(axis.count());
         List<ChartSpec> specs = specsFor(subject.kind());
-        ControlPath path = ControlPath.of("past", subject.kind().word()).with("vhost", subject.vhost()).with("name", subject.name())
+        ControlPath path = ControlPath.of("past", subject.kind().word())
+                .with("vhost", subject.vhost())
+                .with("name", subject.name())
                 .with("levels", metricNames(specs, false))
                 .with("rates", metricNames(specs, true))
                 .with("age", Long.toString(age.toSeconds()))
@@ -146,7 +155,11 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                     .mapToObj(i -> frame.now().minus(step.multipliedBy(axis.count() - i)))
                     .toList();
             return new ObjectCharts(
-                    specs.stream().map(spec -> chart(spec, history, instants, subject)).toList(), span, "");
+                    specs.stream()
+                            .map(spec -> chart(spec, history, instants, subject))
+                            .toList(),
+                    span,
+                    "");
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             return new ObjectCharts(List.of(), span, "The charts cannot be read now: " + e.getMessage());
         }
@@ -182,6 +195,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
             }
             series.add(new Chart.Series(metric.label(), values, spec.unit()));
         }
-        return Chart.of(spec.metrics().get(0).name(), spec.title(), hasData ? instants : List.of(), series, subject.events());
+        return Chart.of(
+                spec.metrics().get(0).name(), spec.title(), hasData ? instants : List.of(), series, subject.events());
     }
 }

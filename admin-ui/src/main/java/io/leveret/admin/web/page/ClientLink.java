@@ -24,7 +24,11 @@ public record ClientLink(String text, String address, String href) {
     }
 
     public static ClientLink of(ConnectionReference connection) {
-        return of(connection.clientName(), connection.peerHost() + ":" + connection.peerPort(), "/connections/", connection.name());
+        return of(
+                connection.clientName(),
+                connection.peerHost() + ":" + connection.peerPort(),
+                "/connections/",
+                connection.name());
     }
 
     public static ClientLink of(ChannelView channel) {

@@ -33,7 +33,8 @@ public record ColumnSelection(List<Column> offered, Set<String> chosenKeys, Set<
         }
         List<String> requested = values == null ? List.of("usual") : List.of(values);
         Set<String> chosen = offered.stream()
-                .filter(column -> requested.contains("usual") ? column.isVisibleByDefault() : requested.contains(column.key()))
+                .filter(column ->
+                        requested.contains("usual") ? column.isVisibleByDefault() : requested.contains(column.key()))
                 .map(Column::key)
                 .collect(Collectors.toUnmodifiableSet());
         ColumnSelection selection = new ColumnSelection(offered, chosen, chosen);

@@ -68,7 +68,8 @@ public record ConsumerRow(ConsumerView consumer) {
     public String options() {
         return Stream.concat(
                         consumer.isExclusive() ? Stream.of("exclusive") : Stream.empty(),
-                        consumer.arguments().entrySet().stream().map(entry -> entry.getKey() + " = " + entry.getValue()))
+                        consumer.arguments().entrySet().stream()
+                                .map(entry -> entry.getKey() + " = " + entry.getValue()))
                 .collect(Collectors.joining(", "));
     }
 }

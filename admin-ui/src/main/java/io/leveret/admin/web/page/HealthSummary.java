@@ -26,7 +26,10 @@ public record HealthSummary(Pill pill, String link) {
                 .filter(node -> node.isRunning() && Boolean.TRUE.equals(node.isDrained()))
                 .toList();
         if (!drained.isEmpty()) {
-            findings.add((drained.size() == 1 ? cluster.shortName(drained.get(0).name()) : Formats.count(drained.size(), "node")) + " drained");
+            findings.add((drained.size() == 1
+                            ? cluster.shortName(drained.get(0).name())
+                            : Formats.count(drained.size(), "node"))
+                    + " drained");
         }
         String kind = safety.isNormal() && !findings.isEmpty() ? "warn" : safety.kind();
         if (findings.isEmpty() || !safety.isNormal()) {

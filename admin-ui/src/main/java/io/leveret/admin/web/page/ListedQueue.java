@@ -26,7 +26,8 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
      *
      * @param values returns, for a group, the function from a queue's name to its number
      */
-    public record Order(String column, Function<QueueSafety, String> rank, Function<QueueSafety, ToDoubleFunction<String>> values) {
+    public record Order(
+            String column, Function<QueueSafety, String> rank, Function<QueueSafety, ToDoubleFunction<String>> values) {
         /** Sorts by a key derived from the replication state, such as the leader's node. */
         public static Order byGroup(String column, Function<QueueSafety, String> rank) {
             return new Order(column, rank, group -> name -> 0);
@@ -34,7 +35,10 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
 
         /** Sorts by a per-queue metric. */
         public static Order byMetric(String column, QueueValues values) {
-            return new Order(column, group -> "", group -> name -> values.of(group.queue().vhost(), name));
+            return new Order(
+                    column,
+                    group -> "",
+                    group -> name -> values.of(group.queue().vhost(), name));
         }
 
         public static Order byName() {
@@ -43,14 +47,17 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
 
         /** Sorts by safety rating, worst first. */
         public static Order bySafety() {
-            return byGroup("safety", group -> Character.toString('a' + group.verdict().ordinal()));
+            return byGroup(
+                    "safety", group -> Character.toString('a' + group.verdict().ordinal()));
         }
 
         /** Sorts problems first: outages, then diagnoses by their rank, then risks, then other unusual states. */
         public static Order byStatus(QueueValues diagnoses) {
             return new Order(
                     "status",
-                    group -> group.verdict().isOutage() ? Character.toString('a' + group.verdict().ordinal()) : "z",
+                    group -> group.verdict().isOutage()
+                            ? Character.toString('a' + group.verdict().ordinal())
+                            : "z",
                     group -> {
                         int risk = riskRank(group);
                         return name -> {
@@ -62,15 +69,18 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
 
         private static int riskRank(QueueSafety group) {
             Verdict verdict = group.verdict().isFine() ? Verdict.SAFE : group.verdict();
-            boolean isUnusual = group.queue().pause() != null
-                    || group.mirrors().stream().anyMatch(mirror -> !mirror.isInSync());
+            boolean isUnusual =
+                    group.queue().pause() != null || group.mirrors().stream().anyMatch(mirror -> !mirror.isInSync());
             return 2 * verdict.ordinal() + (isUnusual ? 0 : 1);
         }
     }
 
     /** Returns the requested page. {@code filter} returns, for a group, the test for the names of its queues. */
     public static TableList<ListedQueue> page(
-            List<QueueSafety> groups, Function<QueueSafety, Predicate<String>> filter, Order order, HttpServletRequest request) {
+            List<QueueSafety> groups,
+            Function<QueueSafety, Predicate<String>> filter,
+            Order order,
+            HttpServletRequest request) {
         List<ListedQueue> queues = new ArrayList<>();
         for (QueueSafety group : groups) {
             Predicate<String> matches = filter.apply(group);

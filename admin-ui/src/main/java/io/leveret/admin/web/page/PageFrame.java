@@ -43,7 +43,9 @@ public final class PageFrame {
     record StatusBar(
             String clusterName,
             ClusterState cluster,
-            HealthSummary health, @Nullable PassiveNotice passive, List<String> alarms,
+            HealthSummary health,
+            @Nullable PassiveNotice passive,
+            List<String> alarms,
             List<String> vhosts,
             String answeredBy,
             String version) {}

@@ -55,7 +55,13 @@ class PageFrameAdvice implements ClusterCache {
     }
 
     /** The cached state. {@code diagnosed} has the number of queues with a diagnosis, for each set of visible vhosts. */
-    private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts, List<StandbyView> replicated, Map<Set<String>, Long> diagnosed) {}
+    private record Health(
+            long fetchedAtMillis,
+            OverviewView overview,
+            ClusterState nodes,
+            List<String> vhosts,
+            List<StandbyView> replicated,
+            Map<Set<String>, Long> diagnosed) {}
 
     /** The number of queues per vhost and safety rating, with the inputs that it was computed from. */
     private record VerdictCache(
@@ -87,11 +93,12 @@ class PageFrameAdvice implements ClusterCache {
                 health.overview().clusterName(),
                 health.nodes(),
                 HealthSummary.of(health.nodes(), visibleVerdicts(health.nodes(), user), diagnosed),
- PassiveNotice.of(health.replicated(), health.vhosts(), user::maySee),
+                PassiveNotice.of(health.replicated(), health.vhosts(), user::maySee),
                 AlarmBanners.of(health.nodes()).stream()
                         .map(AlarmBanners.Banner::title)
                         .toList(),
-                vhosts, health.overview().node(),
+                vhosts,
+                health.overview().node(),
                 health.overview().productVersion());
     }
 
@@ -118,7 +125,8 @@ class PageFrameAdvice implements ClusterCache {
         List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
-        Health health = new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts(), new ConcurrentHashMap<>());
+        Health health =
+                new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts(), new ConcurrentHashMap<>());
         cachedHealth = health;
         return health;
     }

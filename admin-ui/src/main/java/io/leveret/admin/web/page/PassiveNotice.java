@@ -16,7 +16,8 @@ public record PassiveNotice(String kind, String title, String text) {
      *
      * @param allVhosts the vhosts of the cluster, including those that the user may not see
      */
-    static @Nullable PassiveNotice of(List<StandbyView> replicated, List<String> allVhosts, Predicate<String> isVisible) {
+    static @Nullable PassiveNotice of(
+            List<StandbyView> replicated, List<String> allVhosts, Predicate<String> isVisible) {
         List<StandbyView> passive = replicated.stream()
                 .filter(view -> view.role().equals(StandbyView.PASSIVE))
                 .toList();
@@ -41,6 +42,8 @@ public record PassiveNotice(String kind, String title, String text) {
             return Formats.count(passive.size(), "virtual host") + " are passive.";
         }
         String names = passive.stream().map(StandbyView::vhost).collect(Collectors.joining(", "));
-        return passive.size() == 1 ? "Virtual host " + names + " is passive." : "Virtual hosts " + names + " are passive.";
+        return passive.size() == 1
+                ? "Virtual host " + names + " is passive."
+                : "Virtual hosts " + names + " are passive.";
     }
 }

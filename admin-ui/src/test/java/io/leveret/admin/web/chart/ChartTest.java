@@ -40,7 +40,11 @@ class ChartTest {
 
     @Test
     void eventsOfItsPeriodAreMarked() {
-        Chart chart = chart(List.of(0L, 60L, 120L), List.of(1.0, Double.NaN, 1.0), new Chart.Event("Earlier", START.minusSeconds(1)), new Chart.Event("New leader", START.plusSeconds(60)));
+        Chart chart = chart(
+                List.of(0L, 60L, 120L),
+                List.of(1.0, Double.NaN, 1.0),
+                new Chart.Event("Earlier", START.minusSeconds(1)),
+                new Chart.Event("New leader", START.plusSeconds(60)));
 
         assertThat(chart.marks()).containsExactly(new Chart.Mark("302.0", "New leader at 12:01:00"));
         assertThat(chart.lines().get(0).segments()).containsExactly("50.0,8.0", "554.0,8.0");
@@ -57,6 +61,7 @@ class ChartTest {
                 "rates",
                 "Rates",
                 seconds.stream().map(START::plusSeconds).toList(),
-                List.of(new Chart.Series("Publish", values, "/s")), List.of(events));
+                List.of(new Chart.Series("Publish", values, "/s")),
+                List.of(events));
     }
 }

@@ -203,8 +203,8 @@ class BrowserTest extends AdminTest {
                         Samples.node(Samples.N1, true),
                         Samples.node(Samples.N2, false),
                         Samples.node(Samples.N3, false)));
- clearCaches();
- browser.get(url("/queues?columns=status&columns=leader"));
+        clearCaches();
+        browser.get(url("/queues?columns=status&columns=leader"));
         assertThat(background("#queue-rows .copy.leader")).isEqualTo(TRANSPARENT);
         assertThat(background("#queue-rows .pill.bad")).isNotIn(TRANSPARENT, background(".panel"));
         assertThat(background("#health")).isEqualTo("rgba(179, 32, 47, 1)");
@@ -212,15 +212,20 @@ class BrowserTest extends AdminTest {
 
     @Test
     void aHealthyClusterHasNoBadgesAndOneLinePerRow() {
-        List<ReplicaView> replicas = List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2), Samples.inSync(Samples.N3));
-        NODE.shows("/queues", List.of(Samples.queues().get(0), Samples.queue("a.long.name.".repeat(20), 5, replicas, "ha")));
+        List<ReplicaView> replicas =
+                List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2), Samples.inSync(Samples.N3));
+        NODE.shows(
+                "/queues",
+                List.of(Samples.queues().get(0), Samples.queue("a.long.name.".repeat(20), 5, replicas, "ha")));
         clearCaches();
 
-        for (String page : List.of("/queues", "/connections", "/channels", "/exchanges", "/cluster", "/", "/queues/%2F/orders.new")) {
+        for (String page : List.of(
+                "/queues", "/connections", "/channels", "/exchanges", "/cluster", "/", "/queues/%2F/orders.new")) {
             browser.get(url(page));
             assertThat(browser.findElements(By.cssSelector(".pill, .copy, .tag")))
                     .as(page)
-                    .allSatisfy(label -> assertThat(label.getCssValue("background-color")).isEqualTo(TRANSPARENT));
+                    .allSatisfy(label ->
+                            assertThat(label.getCssValue("background-color")).isEqualTo(TRANSPARENT));
             assertThat(browser.findElements(By.cssSelector(".dense tbody tr")))
                     .as(page)
                     .allSatisfy(row -> assertThat(row.getSize().height).isLessThan(32));
@@ -492,7 +497,7 @@ class BrowserTest extends AdminTest {
 
     @Test
     void everyPageLoadsWithoutErrorsAndIsAccessible() throws IOException {
- Map<String, Object> violations = new TreeMap<>();
+        Map<String, Object> violations = new TreeMap<>();
         for (String page : List.of(
                 "",
                 "queues",
@@ -519,11 +524,11 @@ class BrowserTest extends AdminTest {
                     .as(page)
                     .hasSize(1);
             violations.put(page, accessibilityViolations());
- picture("page-" + (page.isEmpty() ? "overview" : page.replaceAll("[^a-z]+", "-")));
+            picture("page-" + (page.isEmpty() ? "overview" : page.replaceAll("[^a-z]+", "-")));
         }
         violations.values().removeIf(""::equals);
- assertThat(violations).isEmpty();
- browser.manage().window().setSize(NARROW);
+        assertThat(violations).isEmpty();
+        browser.manage().window().setSize(NARROW);
         for (String page :
                 List.of("", "queues", "policies", "limits", "connections/c1", "exchanges/%2F/amq.topic", "cluster")) {
             browser.get(url("/" + page));

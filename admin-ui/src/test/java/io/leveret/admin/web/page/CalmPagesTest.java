@@ -25,13 +25,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Tests that the pages put problems first, name clients, and leave out what is normal or empty. */
 class CalmPagesTest extends AdminTest {
-    private static final List<String> PAGES = List.of("/", "/connections", "/channels", "/exchanges", "/queues", "/queues/%2F/plain", "/history", "/policies");
+    private static final List<String> PAGES = List.of(
+            "/", "/connections", "/channels", "/exchanges", "/queues", "/queues/%2F/plain", "/history", "/policies");
     private static final List<ReplicaView> MIRRORED = List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2));
 
     @AfterEach
     void restoreTheResponses() {
         NODE.off("GET /standby");
- NODE.off("POST /queue-list/diagnoses");
+        NODE.off("POST /queue-list/diagnoses");
     }
 
     private String page(String path) throws Exception {
@@ -52,12 +53,16 @@ class CalmPagesTest extends AdminTest {
     }
 
     private static void showProblems() {
-        NODE.shows("/queues", List.of(
-                queue("a.fine", 0),
-                Samples.queues().get(2),
-                diagnosed("x.slow", DiagnosisKind.GROWING, "warning", "growing by 9/s"),
-                diagnosed("y.stuck", DiagnosisKind.STUCK_CONSUMER, "critical", "<b>mailer has held 50 messages"),
-                diagnosed("z.hidden", DiagnosisKind.NO_CONSUMER, "warning", "no consumer").put("vhost", "v1")));
+        NODE.shows(
+                "/queues",
+                List.of(
+                        queue("a.fine", 0),
+                        Samples.queues().get(2),
+                        diagnosed("x.slow", DiagnosisKind.GROWING, "warning", "growing by 9/s"),
+                        diagnosed(
+                                "y.stuck", DiagnosisKind.STUCK_CONSUMER, "critical", "<b>mailer has held 50 messages"),
+                        diagnosed("z.hidden", DiagnosisKind.NO_CONSUMER, "warning", "no consumer")
+                                .put("vhost", "v1")));
     }
 
     @Test
@@ -65,7 +70,14 @@ class CalmPagesTest extends AdminTest {
         showProblems();
 
         assertThat(page("mgt", "/queues"))
-                .containsSubsequence(">y.stuck<", ">&lt;b&gt;mailer has held", ">x.slow<", ">growing by 9/s<", ">plain<", ">One copy<", ">a.fine<")
+                .containsSubsequence(
+                        ">y.stuck<",
+                        ">&lt;b&gt;mailer has held",
+                        ">x.slow<",
+                        ">growing by 9/s<",
+                        ">plain<",
+                        ">One copy<",
+                        ">a.fine<")
                 .contains("?diagnosis=growing")
                 .doesNotContain("<b>", "z.hidden", "?diagnosis=no_consumer");
         assertThat(page("/queues?diagnosis=growing")).contains(">x.slow<", "1 of 5 queues");
@@ -78,9 +90,17 @@ class CalmPagesTest extends AdminTest {
         showProblems();
 
         assertThat(page("mgt", "/"))
-                .containsSubsequence("2 queues need attention", "id=\"diagnoses\"", ">y.stuck<", ">&lt;b&gt;mailer", ">x.slow<", "id=\"totals\"")
+                .containsSubsequence(
+                        "2 queues need attention",
+                        "id=\"diagnoses\"",
+                        ">y.stuck<",
+                        ">&lt;b&gt;mailer",
+                        ">x.slow<",
+                        "id=\"totals\"")
                 .doesNotContain("z.hidden");
-        assertThat(page("/?frame=1&shown=v1")).contains("3 queues need attention", ">z.hidden<").doesNotContain("y.stuck");
+        assertThat(page("/?frame=1&shown=v1"))
+                .contains("3 queues need attention", ">z.hidden<")
+                .doesNotContain("y.stuck");
     }
 
     @Test
@@ -94,23 +114,35 @@ class CalmPagesTest extends AdminTest {
     void healthyQueuesHaveNoStatusColumnButATypeAndATrend() throws Exception {
         NODE.shows("/queues", List.of(queue("a", 9).set("messages_details", Json.toTree(new Rate(-12)))));
 
-        assertThat(page("/queues")).contains(">classic<", ">rabbit1</span> +1", ">↓ 12<").doesNotContain("class=\"status\"", "class=\"copy");
+        assertThat(page("/queues"))
+                .contains(">classic<", ">rabbit1</span> +1", ">↓ 12<")
+                .doesNotContain("class=\"status\"", "class=\"copy");
         assertThat(page("/")).doesNotContain("id=\"diagnoses\"", "attention");
-        assertThat(page("/cluster")).containsSubsequence("id=\"what-if\"", "id=\"node-rows\"", "id=\"matrix\"").doesNotContain("Nothing to do", "Next step");
+        assertThat(page("/cluster"))
+                .containsSubsequence("id=\"what-if\"", "id=\"node-rows\"", "id=\"matrix\"")
+                .doesNotContain("Nothing to do", "Next step");
     }
 
     @Test
     void aQueueListsItsStuckConsumersFirstByTheirNames() throws Exception {
-        ObjectNode stuck = consumer("<i>mailer-6").put("messages_unacknowledged", 50).put("seconds_without_ack", 250).put("stuck", true);
-        ObjectNode working = consumer("mailer-1").put("messages_unacknowledged", 2).put("seconds_since_last_ack", 3);
+        ObjectNode stuck = consumer("<i>mailer-6")
+                .put("messages_unacknowledged", 50)
+                .put("seconds_without_ack", 250)
+                .put("stuck", true);
+        ObjectNode working =
+                consumer("mailer-1").put("messages_unacknowledged", 2).put("seconds_since_last_ack", 3);
         ObjectNode queue = diagnosed("plain", DiagnosisKind.STUCK_CONSUMER, "critical", "it has held 50 messages");
-        NODE.shows("/queues/%2F/plain", queue.set("consumer_details", Json.toTree(List.of(working, stuck, Samples.consumer("plain")))));
+        NODE.shows(
+                "/queues/%2F/plain",
+                queue.set("consumer_details", Json.toTree(List.of(working, stuck, Samples.consumer("plain")))));
 
         assertThat(page("/queues/%2F/plain"))
                 .containsSubsequence("id=\"diagnosis\"", "it has held 50 messages", "id=\"consumers\"")
-                .containsSubsequence(">&lt;i&gt;mailer-6<", ">stuck for 4 min<", ">50<", ">none yet<", ">mailer-1<", ">3 s ago<")
+                .containsSubsequence(
+                        ">&lt;i&gt;mailer-6<", ">stuck for 4 min<", ">50<", ">none yet<", ">mailer-1<", ">3 s ago<")
                 // A node of release 1.1.0 reports neither the client's name nor its unacked messages.
-                .containsSubsequence(">mailer-1<", ">c (1)<", "\"Unacked\">–<", "\"Last ack\">–<", "id=\"msg-h\"", "id=\"past\"")
+                .containsSubsequence(
+                        ">mailer-1<", ">c (1)<", "\"Unacked\">–<", "\"Last ack\">–<", "id=\"msg-h\"", "id=\"past\"")
                 .doesNotContain("<i>", ">Options<", ">Why<", "<th scope=\"col\">Arguments<");
     }
 
@@ -125,18 +157,34 @@ class CalmPagesTest extends AdminTest {
         ObjectNode channel = (ObjectNode) Json.toTree(Samples.channel("c1", "guest"));
         channel.withObject("/connection_details").put("user_provided_name", "billing");
         NODE.shows("/channels", List.of(channel)).shows("/channels/c1%20%281%29", channel);
-        NODE.shows("/connections", List.of(Samples.connection("c1", "guest"), Samples.connection("c2", "guest", "blocked")));
+        NODE.shows(
+                "/connections",
+                List.of(Samples.connection("c1", "guest"), Samples.connection("c2", "guest", "blocked")));
 
         assertThat(page("/channels?name=bill")).contains(">billing</a>", "127.0.0.1:56572 (1)");
         assertThat(page("/channels/c1%20%281%29")).contains("<h1>billing, channel 1<");
         assertThat(page("/connections/c1")).contains("<h1>billing<");
-        assertThat(page("/connections")).containsSubsequence("/connections/c2", ">billing</a>", ">blocked<", "/connections/c1");
+        assertThat(page("/connections"))
+                .containsSubsequence("/connections/c2", ">billing</a>", ">blocked<", "/connections/c1");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/queues/%2F/plain", "/exchanges/%2F/amq.topic", "/cluster", "/policies", "/users", "/vhosts", "/vhosts/%2F", "/limits"})
+    @ValueSource(
+            strings = {
+                "/queues/%2F/plain",
+                "/exchanges/%2F/amq.topic",
+                "/cluster",
+                "/policies",
+                "/users",
+                "/vhosts",
+                "/vhosts/%2F",
+                "/limits"
+            })
     void formsAreCollapsedAndSentencesDoNotEndInAVhost(String path) throws Exception {
-        assertThat(page(path)).contains("<details").doesNotContainPattern("<details[^>]* open").doesNotContainPattern(" in /[ .?<]");
+        assertThat(page(path))
+                .contains("<details")
+                .doesNotContainPattern("<details[^>]* open")
+                .doesNotContainPattern(" in /[ .?<]");
     }
 
     @Test
@@ -155,7 +203,12 @@ class CalmPagesTest extends AdminTest {
     }
 
     private static StandbyView passive(String vhost, String state) {
-        return new StandbyView(vhost, StandbyView.PASSIVE, List.of("amqp://a"), new StandbyView.Link(Samples.N1, state, 0L, 0L, 0, null, null, null), null);
+        return new StandbyView(
+                vhost,
+                StandbyView.PASSIVE,
+                List.of("amqp://a"),
+                new StandbyView.Link(Samples.N1, state, 0L, 0L, 0, null, null, null),
+                null);
     }
 
     @Test
@@ -176,11 +229,16 @@ class CalmPagesTest extends AdminTest {
         NODE.shows(
                 "/past/queue?vhost=%2F&name=charted&levels=messages_ready%2Cmessages_unacknowledged%2Cmessages&rates=publish%2Cdeliver_get%2Cack&age=600&step=10",
                 new MetricHistoryView(Map.of("messages_ready", old, "messages", old, "publish", old)));
-        NODE.shows("/queues/%2F/charted", queue("charted", 1_200).put("leader_since", Instant.now().toEpochMilli())).shows("/queues/%2F/charted/bindings", List.of());
+        NODE.shows(
+                        "/queues/%2F/charted",
+                        queue("charted", 1_200)
+                                .put("leader_since", Instant.now().toEpochMilli()))
+                .shows("/queues/%2F/charted/bindings", List.of());
 
         assertThat(page("/queues/%2F/charted"))
                 .contains("<dt>Ready</dt><dd>1,200<", "Ready <strong>1,200<")
                 .contains("<dt>Total</dt><dd>1,203 ", "Total <strong>1,203<")
-                .contains("<dt>Incoming</dt><dd>2.5 ", "Incoming <strong>2.5/s<").contains("<path class=\"mark\"", "New leader at ");
+                .contains("<dt>Incoming</dt><dd>2.5 ", "Incoming <strong>2.5/s<")
+                .contains("<path class=\"mark\"", "New leader at ");
     }
 }

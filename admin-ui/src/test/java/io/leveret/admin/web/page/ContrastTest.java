@@ -55,10 +55,10 @@ class ContrastTest {
         "ink,bad-soft,4.5",
         "ink,ok-soft,4.5",
         "warn,surface,4.5",
- "warn,sunken,4.5",
- "busy,surface,4.5",
- "bad,sunken,4.5",
- "series,surface,3",
+        "warn,sunken,4.5",
+        "busy,surface,4.5",
+        "bad,sunken,4.5",
+        "series,surface,3",
         "control,surface,3",
         "control,bg,3"
     })

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes whose record has changed
  * @param isDeliberateDeletion whether any deleted queues were deleted deliberately (by a client, an operator, expiry or
  *     auto-delete) rather than lost
+ * @param command the command that changed nodes or placements. Otherwise null, so that an empty delta equals NONE
  */
 public record ClusterDelta(
         boolean isReload,
@@ -21,12 +22,13 @@ public record ClusterDelta(
         Set<NodeName> nodes,
         List<PlacementChange> placements,
         List<Promotion> promotions,
-        boolean isDeliberateDeletion) {
+        boolean isDeliberateDeletion,
+        @Nullable ClusterCommand command) {
     public static final ClusterDelta NONE =
-            new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false);
+            new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false, null);
 
     public static final ClusterDelta RELOAD =
-            new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of(), false);
+            new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of(), false, null);
 
     /** A queue's placement before and after the command. Either is null if the queue did not exist at that time. */
     public record PlacementChange(

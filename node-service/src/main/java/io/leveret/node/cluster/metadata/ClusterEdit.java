@@ -83,14 +83,15 @@ public final class ClusterEdit {
         return new ClusterImage(this);
     }
 
-    ClusterDelta delta() {
+    ClusterDelta delta(@Nullable ClusterCommand command) {
         return new ClusterDelta(
                 false,
                 DefinitionsDelta.merge(definitionDeltas),
                 Set.copyOf(changedNodes),
                 List.copyOf(placementChanges.values()),
                 List.copyOf(promotions),
-                isDeliberateDeletion);
+                isDeliberateDeletion,
+                changedNodes.isEmpty() && placementChanges.isEmpty() ? null : command);
     }
 
     /** Returns an id greater than {@code number}, and greater than any id issued before the last force_boot. */

@@ -240,7 +240,7 @@ public final class ClusterImage {
             error = e;
         }
         recorder.accept(edit, outcome);
-        return new Applied(edit.image(), outcome, edit.delta(), error);
+        return new Applied(edit.image(), outcome, edit.delta(command), error);
     }
 
     /** Applies a command unless this proposal was already applied, in which case the original outcome is returned. */

@@ -37,7 +37,7 @@ final class V1MetadataRules {
 
     /** Converts the replica ids (generations) of all changed placements from storage format 1 to the current one. */
     static void renumber(ClusterEdit edit) {
-        for (ClusterDelta.PlacementChange change : edit.delta().placements()) {
+        for (ClusterDelta.PlacementChange change : edit.delta(null).placements()) {
             QueuePlacement placement = change.after();
             if (placement != null) {
                 edit.put(withNewGenerations(placement));

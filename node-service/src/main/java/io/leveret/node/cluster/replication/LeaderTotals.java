@@ -21,6 +21,7 @@ public final class LeaderTotals {
     private final LongAdder merged = new LongAdder();
     private final LongAdder duplicates = new LongAdder();
     private final Map<NodeName, Long> evictions = new ConcurrentHashMap<>();
+    private final Map<NodeName, String> evictionCauses = new ConcurrentHashMap<>();
 
     LeaderTotals() {}
 
@@ -53,6 +54,15 @@ public final class LeaderTotals {
     /** Returns how often this node has removed the given node's mirrors from the in-sync sets for lagging. */
     public long evictions(NodeName node) {
         return evictions.getOrDefault(node, 0L);
+    }
+
+    /** Returns why this node last proposed to evict the given node's mirrors, such as "does not respond". */
+    public String evictionCause(NodeName node) {
+        return evictionCauses.getOrDefault(node, "lags behind");
+    }
+
+    void setEvictionCause(NodeName node, String cause) {
+        evictionCauses.put(node, cause);
     }
 
     void recordEviction(NodeName node) {

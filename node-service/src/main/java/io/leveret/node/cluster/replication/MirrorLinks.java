@@ -68,6 +68,8 @@ record MirrorLinks(
         if (EvictionRules.breaksZoneRedundancy(store.cluster(), command)) {
             return;
         }
+        String cause = isSilent ? "does not respond" : "stores messages too slowly";
+        totals.setEvictionCause(name, cause);
         store.propose(command).thenAccept(outcome -> {
             if (!outcome.isRefused()) {
                 totals.recordEviction(name);
@@ -75,7 +77,7 @@ record MirrorLinks(
                         "evicted the mirrors on node {}, which lag behind the other replicas because the node {}."
                                 + " Confirms do not wait for them until they have caught up",
                         name,
-                        isSilent ? "does not respond" : "stores messages too slowly");
+                        cause);
             }
         });
     }

@@ -5,15 +5,18 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.DiskLoss;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failovers on the node that takes over, and periodically warns about queues that may lack messages. Queues with
+ * Logs failovers on the node that takes over, and lost disks on every node. Periodically warns about queues that may lack messages. Queues with
  * the same kind of promotion and the same former leader share one log line. Thread-safe.
  */
 public final class SafetyLog implements MetadataListener {
@@ -45,7 +48,8 @@ public final class SafetyLog implements MetadataListener {
         CompletionStage<Long> count(QueueName queue);
     }
 
-    private record Failover(Promotion.Kind kind, @Nullable NodeName from) {}
+    /** @param sources the nodes that may have messages which the new leader lacks */
+    private record Failover(Promotion.Kind kind, @Nullable NodeName from, List<NodeName> sources) {}
 
     private SafetyLog(MetadataStore store, MissingMessageCounter counter, SerialExecutor executor) {
         this.counter = counter;
@@ -64,15 +68,58 @@ public final class SafetyLog implements MetadataListener {
     public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         ClusterNode self = image.node(store.localNode());
         // Ignore failovers from before this process started, which are replayed from the metadata log at startup.
-        if (!delta.promotions().isEmpty() && self != null && self.boot() == store.boot()) {
+        if (self == null
+                || self.boot() != store.boot()
+                || (delta.promotions().isEmpty() && delta.nodes().isEmpty())) {
+            return;
+        }
+        List<DiskLoss> losses = DiskLoss.in(delta, image);
+        logLosses(losses, image);
+        if (!delta.promotions().isEmpty()) {
+            Set<QueueName> lost = losses.stream().map(DiskLoss::queue).collect(Collectors.toSet());
             delta.promotions().stream()
                     .filter(promotion -> promotion.to() == null || self.name().equals(promotion.to()))
+                    .filter(promotion -> !lost.contains(promotion.queue()))
                     .collect(Collectors.groupingBy(
-                            promotion -> new Failover(promotion.kind(), promotion.from()),
+                            promotion -> new Failover(promotion.kind(), promotion.from(), sources(promotion, image)),
                             Collectors.mapping(Promotion::queue, Collectors.toList())))
                     .forEach((failover, queues) -> log(failover, describeQueues(queues)));
             executor.execute(() -> scheduleReminder(FIRST_REMINDER_NANOS));
         }
+    }
+
+    private static void logLosses(List<DiskLoss> losses, ClusterImage image) {
+        losses.stream()
+                .collect(Collectors.groupingBy(
+                        DiskLoss::isCertain, Collectors.mapping(DiskLoss::queue, Collectors.toList())))
+                .forEach((isCertain, queues) -> {
+                    NodeName node = losses.get(0).node();
+                    String cause = DiskLoss.describeCause(image, node);
+                    if (isCertain) {
+                        LOG.warn(
+                                "the messages of {} are lost: their only replica was on {}, which {}",
+                                describeQueues(queues),
+                                node,
+                                cause);
+                    } else {
+                        LOG.warn(
+                                "{} may have lost messages: those that only {} had are gone, because it {}",
+                                describeQueues(queues),
+                                node,
+                                cause);
+                    }
+                });
+    }
+
+    /** Returns the nodes whose replicas await a merge, except those that were never in sync, such as a wiped one. */
+    private static List<NodeName> sources(Promotion promotion, ClusterImage image) {
+        QueuePlacement queue = image.placement(promotion.queue());
+        return queue == null
+                ? List.of()
+                : queue.replicas().stream()
+                        .filter(replica -> replica.isAbandoned() && replica.leftAt() > 0)
+                        .map(Replica::node)
+                        .toList();
     }
 
     private static void log(Failover failover, String queues) {
@@ -82,12 +129,20 @@ public final class SafetyLog implements MetadataListener {
             case RECOVERED -> LOG.info("this node now leads {}, with the messages on its disk", queues);
             case UNCLEAN, FORCED ->
                 LOG.warn(
-                        "unclean promotion: this node now leads {} without being synchronised. Older messages return with {}: keep its disk",
+                        "unclean promotion: this node now leads {} without being synchronised. {}",
                         queues,
-                        from);
+                        describeSources(failover.sources()));
             case NONE -> LOG.warn("no replica may lead {} until {} returns", queues, from);
             default -> LOG.debug("this node now leads {}, as planned", queues);
         }
+    }
+
+    private static String describeSources(List<NodeName> nodes) {
+        return nodes.isEmpty()
+                ? "No complete replica is left, so any messages that the remaining ones lack are lost"
+                : "Older messages may return with "
+                        + nodes.stream().map(NodeName::value).collect(Collectors.joining(" and "))
+                        + (nodes.size() == 1 ? ": keep its disk" : ": keep their disks");
     }
 
     private void scheduleReminder(long nanos) {

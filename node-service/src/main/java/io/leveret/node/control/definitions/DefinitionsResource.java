@@ -105,6 +105,9 @@ public final class DefinitionsResource {
             // Wait for all nodes even if nothing was submitted: an earlier import may still be propagating.
             Await.result(resources.requireWritable().store().whenPropagated());
         }
-        return includeReport ? HandlerResponse.ok(plan.report()) : HandlerResponse.noContent();
+        ImportReport report = plan.report();
+        return (includeReport ? HandlerResponse.ok(report) : HandlerResponse.noContent())
+                .withAuditNote("Objects: " + report.summary() + ".")
+                .asNoOpIf(plan.changeCount() == 0);
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Blocks an HTTP server thread until a {@code CompletionStage} completes, and maps failures to HTTP errors. */
 public final class Await {
@@ -34,6 +35,18 @@ public final class Await {
         } catch (InterruptedException e) {
             Interruption.restore();
             throw ControlApiException.unknownOutcome("this node is stopping");
+        }
+    }
+
+    /** Waits for a value that the request can do without. Returns null if the stage fails or takes too long. */
+    public static <T> @Nullable T resultOrNull(CompletionStage<T> stage, Duration timeout) {
+        try {
+            return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Interruption.restore();
+            return null;
         }
     }
 

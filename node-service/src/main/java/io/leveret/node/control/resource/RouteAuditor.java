@@ -70,11 +70,11 @@ public final class RouteAuditor {
         } catch (RuntimeException e) {
             ControlApiException refusal = ControlApiException.fromException(e);
             recording.finish(
-                    refusal == null ? INTERNAL_ERROR : refusal.status(),
+                    new HandlerResponse(refusal == null ? INTERNAL_ERROR : refusal.status(), null, Map.of()),
                     refusal == null ? FaultIsolation.describe(e) : refusal.reason());
             throw e;
         }
-        recording.finish(response.status(), response.status() < 400 ? "" : reason(response));
+        recording.finish(response, response.status() < 400 ? "" : reason(response));
         return response;
     }
 
@@ -133,33 +133,38 @@ public final class RouteAuditor {
             return Json.toBytes(Objects.requireNonNull(response.body()));
         }
 
-        void finish(int status, String reason) {
+        void finish(HandlerResponse response, String reason) {
             // A 503 is not audited, because nothing was changed and the caller may retry on another node.
-            if (status == UNAVAILABLE) {
+            if (response.status() == UNAVAILABLE) {
                 return;
             }
-            Throwable failure = FaultIsolation.runCatching(() -> timeline.record(entry(status, reason)));
+            Throwable failure = FaultIsolation.runCatching(
+                    () -> timeline.record(entry(response, reason).withAssignedTopic()));
             if (failure != null) {
                 LOG.error("the timeline lacks a change, because of an internal error", failure);
             }
         }
 
-        private TimelineEntry entry(int status, String reason) {
-            boolean isSuccess = status < 400;
+        private TimelineEntry entry(HandlerResponse response, String reason) {
+            boolean isSuccess = response.status() < 400;
             JsonNode after = isSuccess ? captureState() : null;
-            String outcome = status < INTERNAL_ERROR ? Result.REFUSED : Result.UNKNOWN;
+            boolean isNoOp = response.isNoOp() || (after != null && !after.equals(NOT_STORED) && after.equals(before));
+            String outcome = response.status() < INTERNAL_ERROR ? Result.REFUSED : Result.UNKNOWN;
+            String note = response.auditNote() == null ? passwordNote(after) : response.auditNote();
             Result result = isSuccess
-                    ? new Result(Result.DONE, passwordNote(after), toRedactedJson(before), toRedactedJson(after))
+                    ? new Result(
+                            Result.DONE,
+                            isNoOp ? "Nothing was changed." : note,
+                            toRedactedJson(before),
+                            toRedactedJson(after))
                     : new Result(
                             outcome, String.valueOf(ParameterRedactor.redact(reason)), toRedactedJson(before), null);
-            // Record no-op requests under another topic: tools repeat them, which would evict real changes.
-            boolean isChange = isSuccess && (after == null || after.equals(NOT_STORED) || !after.equals(before));
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
                     ENTRY_ID_PATTERN.matcher(id).matches() ? id : timeline.newId(),
                     position.order(),
                     position.timeMillis(),
-                    isChange ? route.topic() : TimelineEntry.OPERATIONS,
+                    isNoOp ? TimelineEntry.TRAFFIC : route.topic(),
                     new Author(request.author(), via(request), localNode),
                     route.action(request, localNode),
                     result,

@@ -7,9 +7,11 @@ import io.leveret.model.definition.TemporaryQueues;
 import io.leveret.model.timeline.ClusterEvent;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.QueueSet.Effect;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.DiskLoss;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -17,12 +19,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +47,21 @@ final class ClusterEventDetector {
     /** An applied metadata command, with snapshots of the cluster metadata before and after it. */
     record AppliedCommand(ClusterDelta delta, ClusterImage before, ClusterImage after, long timeMillis) {}
 
-    record Event(String id, long order, long timeMillis, ClusterEvent kind, NodeName node, List<QueueSet> queues) {}
+    record Event(
+            String id,
+            long order,
+            long timeMillis,
+            ClusterEvent kind,
+            NodeName node,
+            @Nullable String cause,
+            List<QueueSet> queues) {}
 
-    private record Key(ClusterEvent kind, NodeName node) {}
+    private record Key(
+            ClusterEvent kind, NodeName node, @Nullable String cause) {
+        Key(ClusterEvent kind, NodeName node) {
+            this(kind, node, null);
+        }
+    }
 
     private static final class Burst {
         final Event first;
@@ -61,10 +78,19 @@ final class ClusterEventDetector {
     private final NodeName self;
     private final long boot;
     private final LongUnaryOperator nextOrder;
+    private final Function<NodeName, String> evictionCauses;
     private final Map<Key, Burst> bursts = new LinkedHashMap<>();
 
-    /** @param nextOrder assigns the sort order to an event that starts at the given time */
-    ClusterEventDetector(NodeName self, long boot, LongUnaryOperator nextOrder) {
+    /** Queues that have lost a disk and still await a merge, which therefore does not restore all their messages. */
+    private final Set<QueueName> lossyMerges = new HashSet<>();
+
+    /**
+     * @param nextOrder assigns the sort order to an event that starts at the given time
+     * @param evictionCauses returns why this node last proposed to evict another node's mirrors
+     */
+    ClusterEventDetector(
+            NodeName self, long boot, LongUnaryOperator nextOrder, Function<NodeName, String> evictionCauses) {
+        this.evictionCauses = evictionCauses;
         this.self = self;
         this.boot = boot;
         this.nextOrder = nextOrder;
@@ -91,13 +117,16 @@ final class ClusterEventDetector {
             ClusterEvent kind =
                     classify(command.before().node(node), command.after().node(node));
             if (kind != null) {
-                events.add(createEvent(command, kind, node, List.of()));
+                boolean isPlanned = command.delta().command() instanceof ClusterCommand.NodeLeaving;
+                Key key = new Key(kind, node, isPlanned ? ClusterEvent.PLANNED_STOP : null);
+                events.add(createEvent(command, key, List.of()));
             }
         }
+        Map<QueueName, Effect> lost = findLosses(command);
         Map<QueueName, Effect> queues = new HashMap<>();
         command.delta().promotions().forEach(promotion -> queues.put(promotion.queue(), effectOf(promotion)));
         command.delta().definitions().queuesDeleted().forEach(queue -> queues.put(queue.name(), Effect.DELETED));
-        queues.keySet().removeIf(queue -> !isLongLived(command.before(), queue));
+        queues.keySet().removeIf(queue -> lost.containsKey(queue) || !isLongLived(command.before(), queue));
         if (!queues.isEmpty() && !events.isEmpty()) {
             NodeName node = events.get(0).node();
             boolean isRecovery = command.after().isLive(node)
@@ -105,11 +134,31 @@ final class ClusterEventDetector {
                             .allMatch(promotion -> promotion.from() == null || node.equals(promotion.to()));
             events.add(createEvent(
                     command,
-                    isRecovery ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER,
-                    node,
+                    new Key(isRecovery ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER, node),
                     QueueSets.summarise(queues)));
         }
+        if (!lost.isEmpty() && !events.isEmpty()) {
+            NodeName node = events.get(0).node();
+            String cause = "The node " + DiskLoss.describeCause(command.after(), node) + ".";
+            events.add(createEvent(command, new Key(ClusterEvent.LOSS, node, cause), QueueSets.summarise(lost)));
+        }
         return events;
+    }
+
+    private Map<QueueName, Effect> findLosses(AppliedCommand command) {
+        Map<QueueName, Effect> lost = new HashMap<>();
+        for (DiskLoss loss : DiskLoss.in(command.delta(), command.after())) {
+            if (isLongLived(command.before(), loss.queue())) {
+                lost.put(loss.queue(), loss.isCertain() ? Effect.LOST : Effect.POSSIBLY_LOST);
+            }
+        }
+        lossyMerges.addAll(lost.keySet());
+        lossyMerges.removeIf(queue -> {
+            QueuePlacement placement = command.after().placement(queue);
+            return placement == null
+                    || (placement.leader() != null && placement.abandoned().isEmpty());
+        });
+        return lost;
     }
 
     private boolean isRunningIn(ClusterImage image) {
@@ -149,7 +198,9 @@ final class ClusterEventDetector {
     }
 
     /** Creates an event. Its id includes the node's store id, because log indexes are not unique across clusters. */
-    private Event createEvent(AppliedCommand command, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
+    private Event createEvent(AppliedCommand command, Key key, List<QueueSet> queues) {
+        ClusterEvent kind = key.kind();
+        NodeName node = key.node();
         ClusterNode recorded = command.after().node(node) == null
                 ? command.before().node(node)
                 : command.after().node(node);
@@ -161,7 +212,8 @@ final class ClusterEventDetector {
                 recorded == null ? "" : recorded.storeId() + "." + recorded.boot());
         String id = UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
                 .toString();
-        return new Event(id, nextOrder.applyAsLong(command.timeMillis()), command.timeMillis(), kind, node, queues);
+        return new Event(
+                id, nextOrder.applyAsLong(command.timeMillis()), command.timeMillis(), kind, node, key.cause(), queues);
     }
 
     private void addToBursts(AppliedCommand command, long nowMillis) {
@@ -169,19 +221,25 @@ final class ClusterEventDetector {
         for (Promotion promotion : command.delta().promotions()) {
             NodeName node = promotion.from() == null ? promotion.to() : promotion.from();
             if (node != null) {
-                effects.computeIfAbsent(new Key(eventKindOf(promotion), node), key -> new HashMap<>())
+                effects.computeIfAbsent(
+                                new Key(eventKindOf(promotion), node, failoverCause(command)), key -> new HashMap<>())
                         .put(promotion.queue(), effectOf(promotion));
             }
         }
         for (ClusterDelta.PlacementChange change : command.delta().placements()) {
             if (change.before() != null && change.after() != null) {
                 collectMirrorChanges(change.before(), change.after(), effects);
+                collectEvictions(command.delta().command(), change.before(), change.after(), effects);
             }
         }
         effects.forEach((key, queues) -> {
-            if (self.equals(chooseReporter(command.after(), key.node()))) {
+            // Only the leader that proposed an eviction knows its cause.
+            NodeName reporter = command.delta().command() instanceof ClusterCommand.Evict evict
+                    ? evict.leader()
+                    : chooseReporter(command.after(), key.node());
+            if (self.equals(reporter)) {
                 Burst burst = bursts.computeIfAbsent(
-                        key, newKey -> new Burst(createEvent(command, key.kind(), key.node(), List.of()), nowMillis));
+                        key, newKey -> new Burst(createEvent(command, key, List.of()), nowMillis));
                 burst.queues.putAll(queues);
                 burst.lastMillis = nowMillis;
             }
@@ -195,7 +253,39 @@ final class ClusterEventDetector {
         return promotion.from() == null ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER;
     }
 
-    private static void collectMirrorChanges(
+    private static @Nullable String failoverCause(AppliedCommand applied) {
+        ClusterCommand command = applied.delta().command();
+        if (command instanceof ClusterCommand.TakeOver) {
+            return "The node did not respond, so synchronised mirrors took over before it counted as down.";
+        }
+        return command instanceof ClusterCommand.Rebuild ? "The leader's replica failed. Its node logs why." : null;
+    }
+
+    private void collectEvictions(
+            @Nullable ClusterCommand command,
+            QueuePlacement before,
+            QueuePlacement after,
+            Map<Key, Map<QueueName, Effect>> effects) {
+        for (NodeName node : before.mirrors()) {
+            String cause = before.isInSync(node) && !after.isInSync(node) ? evictionCause(command, node) : null;
+            if (cause != null) {
+                effects.computeIfAbsent(new Key(ClusterEvent.EVICTION, node, cause), key -> new HashMap<>())
+                        .put(after.queue(), Effect.EVICTED);
+            }
+        }
+    }
+
+    /** Returns why a command removes a mirror from the in-sync set, or null if it does not evict. */
+    private @Nullable String evictionCause(@Nullable ClusterCommand command, NodeName node) {
+        if (command instanceof ClusterCommand.Evict evict) {
+            return "The node " + evictionCauses.apply(node) + ", as seen from " + evict.leader() + ".";
+        } else if (command instanceof ClusterCommand.Shrink) {
+            return "The mirrors missed the mirror deadline, or their replicas failed.";
+        }
+        return command instanceof ClusterCommand.Rebuild ? "A replica failed. Its node logs why." : null;
+    }
+
+    private void collectMirrorChanges(
             QueuePlacement before, QueuePlacement after, Map<Key, Map<QueueName, Effect>> effects) {
         for (Replica replica : after.replicas()) {
             if (replica.isInSync() && !before.isInSync(replica.node()) && !after.isLedBy(replica.node())) {
@@ -203,11 +293,18 @@ final class ClusterEventDetector {
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
             // Report a merge only when no diverged replica is left: the old leader may be last and hold the messages.
-            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
+            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty() && checkMerged(before, replica)) {
                 effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);
             }
         }
+    }
+
+    /** Distinguishes a merge from the replacement of a failed replica, and from the merge of what a lost disk left. */
+    private boolean checkMerged(QueuePlacement before, Replica replica) {
+        boolean isLossy = lossyMerges.remove(before.queue());
+        return !isLossy
+                && Objects.requireNonNull(before.replica(replica.node())).generation() == replica.generation();
     }
 
     /**
@@ -243,6 +340,7 @@ final class ClusterEventDetector {
                             first.timeMillis(),
                             first.kind(),
                             first.node(),
+                            first.cause(),
                             QueueSets.summarise(burst.queues)));
                 }
             }

@@ -7,7 +7,9 @@ import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.TimelineEntry.Author;
 import io.leveret.model.timeline.TimelineEntry.Result;
+import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelinePage;
+import io.leveret.model.timeline.TimelineQuery;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -22,12 +24,15 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.Worker;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,14 +51,18 @@ public final class Timeline implements AutoCloseable {
     private static final long MIN_STEP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int ID_BYTES = 16;
 
-    /** @param clusterId the cluster id, used to reject entries from a node that has joined another cluster */
+    /**
+     * @param clusterId the cluster id, used to reject entries from a node that has joined another cluster
+     * @param evictionCauses returns why this node last proposed to evict another node's mirrors
+     */
     public record Dependencies(
             Path file,
             String clusterId,
             MetadataStore store,
             PeerControlClient peers,
             NodeClock clock,
-            Randomness randomness) {}
+            Randomness randomness,
+            Function<NodeName, String> evictionCauses) {}
 
     /** The sort key and timestamp of a timeline entry, assigned before the recorded action takes effect. */
     public record Position(long order, long timeMillis) {}
@@ -79,7 +88,8 @@ public final class Timeline implements AutoCloseable {
         this.cursorPrefix = newId() + ":";
         this.file = new TimelineFile(deps.file(), log);
         this.peers = new TimelinePeers(store, deps.peers());
-        this.detector = new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder);
+        this.detector =
+                new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder, deps.evictionCauses());
         this.nextPullMillis = nowMillis() + PULL_INTERVAL_MILLIS;
         this.nextSaveMillis = nowMillis();
         file.load();
@@ -143,7 +153,7 @@ public final class Timeline implements AutoCloseable {
 
     /** Records a planned stop of this node. Blocks like {@link #record}. */
     public void recordStopping() {
-        record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), List.of()));
+        record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), null, List.of()));
     }
 
     /** Records that a resource alarm on this node was raised or cleared. Never blocks. */
@@ -151,7 +161,7 @@ public final class Timeline implements AutoCloseable {
         long time = deps.clock().currentTimeMillis();
         enqueue(() -> {
             Position position = new Position(log.nextOrder(time), time);
-            addAndPush(List.of(toEntry(newId(), position, kind, store.localNode(), List.of())));
+            addAndPush(List.of(toEntry(newId(), position, kind, store.localNode(), null, List.of())));
         });
     }
 
@@ -170,8 +180,10 @@ public final class Timeline implements AutoCloseable {
         return new TimelinePage(deps.clusterId(), slice.entries(), cursorPrefix + slice.last(), slice.hasMore());
     }
 
-    public List<TimelineEntry> newestFirst() {
-        return log.newestFirst();
+    /** Lists the entries that the parameters of a {@link TimelineQuery} select. */
+    public TimelineListing list(Map<String, String> parameters) {
+        TimelineQuery query = TimelineQuery.parse(parameters, deps.clock().currentTimeMillis());
+        return TimelineListing.of(log.newestFirst().iterator(), query);
     }
 
     /** Queues a task. Drops it if the queue is full (a disk stall), since other nodes record the same events. */
@@ -212,6 +224,7 @@ public final class Timeline implements AutoCloseable {
                         new Position(event.order(), event.timeMillis()),
                         event.kind(),
                         event.node(),
+                        event.cause(),
                         event.queues()))
                 .toList());
     }
@@ -225,7 +238,12 @@ public final class Timeline implements AutoCloseable {
     }
 
     private TimelineEntry toEntry(
-            String id, Position position, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
+            String id,
+            Position position,
+            ClusterEvent kind,
+            NodeName node,
+            @Nullable String cause,
+            List<QueueSet> queues) {
         return new TimelineEntry(
                 id,
                 position.order(),
@@ -233,7 +251,7 @@ public final class Timeline implements AutoCloseable {
                 TimelineEntry.CLUSTER,
                 localAuthor(),
                 new Action(kind.word(), "node", "", node.value()),
-                new Result(Result.DONE, null, null, null),
+                new Result(Result.DONE, cause, null, null),
                 queues);
     }
 

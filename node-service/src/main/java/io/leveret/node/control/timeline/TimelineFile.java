@@ -27,7 +27,7 @@ import tools.jackson.core.JacksonException;
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
-    /** File size that triggers a rewrite. Twice the size of the three in-memory topics, so that rewrites are rare. */
+    /** File size that triggers a rewrite. It exceeds the five in-memory topics, so that rewrites are rare. */
     static final int MAX_BYTES = 6 * TimelineLog.MAX_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;

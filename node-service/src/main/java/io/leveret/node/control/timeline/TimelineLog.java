@@ -1,6 +1,8 @@
 package io.leveret.node.control.timeline;
 
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineEntry.Action;
+import io.leveret.model.timeline.Topics;
 import io.leveret.node.control.http.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Holds a node's timeline entries in memory, up to {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic. Logs that
- * receive the same entries converge, regardless of arrival order. Deterministic. Thread-safe.
+ * Holds a node's timeline entries in memory, up to {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic. A full
+ * topic drops repeats first (see {@link Topics#PROTECTED_REPEATS}). Logs that receive the same entries converge, regardless of arrival order. Deterministic. Thread-safe.
  */
 final class TimelineLog {
     static final int MAX_ENTRIES = 2_000;
@@ -34,9 +37,55 @@ final class TimelineLog {
     /** A page of entries. {@code last} is the sequence number to resume after, unchanged if the page is empty. */
     record Slice(List<TimelineEntry> entries, long last, boolean hasMore) {}
 
+    private record RepeatKey(Action action, String user) {
+        RepeatKey(TimelineEntry entry) {
+            this(entry.action(), entry.author().user());
+        }
+    }
+
     private static final class Topic {
-        final NavigableSet<StoredEntry> entries = new TreeSet<>(Comparator.comparing(StoredEntry::entry, ORDER));
+        private static final Comparator<StoredEntry> OLDEST_FIRST = Comparator.comparing(StoredEntry::entry, ORDER);
+
+        final NavigableSet<StoredEntry> entries = new TreeSet<>(OLDEST_FIRST);
         long bytes;
+
+        private final Map<RepeatKey, NavigableSet<StoredEntry>> byAction = new HashMap<>();
+
+        /** The part of {@link #byAction} with more than {@link Topics#PROTECTED_REPEATS} entries. */
+        private final Map<RepeatKey, NavigableSet<StoredEntry>> frequent = new HashMap<>();
+
+        void add(StoredEntry stored) {
+            entries.add(stored);
+            bytes += stored.bytes();
+            RepeatKey key = new RepeatKey(stored.entry());
+            NavigableSet<StoredEntry> repeats = byAction.computeIfAbsent(key, newKey -> new TreeSet<>(OLDEST_FIRST));
+            repeats.add(stored);
+            if (repeats.size() > Topics.PROTECTED_REPEATS) {
+                frequent.put(key, repeats);
+            }
+        }
+
+        void remove(StoredEntry stored) {
+            entries.remove(stored);
+            bytes -= stored.bytes();
+            RepeatKey key = new RepeatKey(stored.entry());
+            NavigableSet<StoredEntry> repeats = Objects.requireNonNull(byAction.get(key));
+            repeats.remove(stored);
+            if (repeats.isEmpty()) {
+                byAction.remove(key);
+            } else if (repeats.size() <= Topics.PROTECTED_REPEATS) {
+                frequent.remove(key);
+            }
+        }
+
+        /** Returns the oldest entry of the most frequent action, or of the topic if no action is frequent. */
+        StoredEntry nextToDrop() {
+            return frequent.values().stream()
+                    .max(Comparator.<NavigableSet<StoredEntry>>comparingInt(NavigableSet::size)
+                            .thenComparing(NavigableSet::first, OLDEST_FIRST.reversed()))
+                    .orElse(entries)
+                    .first();
+        }
     }
 
     private final Map<String, StoredEntry> byId = new HashMap<>();
@@ -65,23 +114,20 @@ final class TimelineLog {
         Topic topic = topic(entry);
         byId.put(entry.id(), stored);
         bySequence.put(stored.sequence(), stored);
-        topic.entries.add(stored);
-        topic.bytes += stored.bytes();
+        topic.add(stored);
         while (topic.entries.size() > MAX_ENTRIES || topic.bytes > MAX_BYTES) {
-            remove(topic.entries.first());
+            remove(topic.nextToDrop());
         }
     }
 
     private Topic topic(TimelineEntry entry) {
-        return topics.computeIfAbsent(entry.topic(), name -> new Topic());
+        return topics.computeIfAbsent(Topics.of(entry), name -> new Topic());
     }
 
     private void remove(StoredEntry stored) {
-        Topic topic = topic(stored.entry());
         byId.remove(stored.entry().id());
         bySequence.remove(stored.sequence());
-        topic.entries.remove(stored);
-        topic.bytes -= stored.bytes();
+        topic(stored.entry()).remove(stored);
     }
 
     /** Returns a page of the entries that arrived after the given sequence number. */

@@ -14,6 +14,7 @@ import io.leveret.model.timeline.ClusterEvent;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.timeline.ClusterEventDetector.Event;
@@ -27,6 +28,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The nodes a, b and c apply the same commands. */
 class ClusterEventDetectorTest {
@@ -35,7 +38,7 @@ class ClusterEventDetectorTest {
     private static final NodeName C = new NodeName("c");
 
     private final List<ClusterEventDetector> nodes = new ArrayList<>(Stream.of(A, B, C)
-            .map(node -> new ClusterEventDetector(node, 1, t -> t))
+            .map(node -> new ClusterEventDetector(node, 1, t -> t, evicted -> "is too slow"))
             .toList());
     private final List<Event> reported = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -125,7 +128,7 @@ class ClusterEventDetectorTest {
     void aStartingNodeReportsNothingOfTheLogThatItReplays() {
         declare("v", "unmirrored", true, A);
         nodes.clear();
-        nodes.add(new ClusterEventDetector(A, 2, time -> time));
+        nodes.add(new ClusterEventDetector(A, 2, time -> time, evicted -> ""));
         apply(new ClusterCommand.NodeDown(A, 1));
         up(A, 2);
 
@@ -134,9 +137,80 @@ class ClusterEventDetectorTest {
 
     @Test
     void aNodeThatLostItsDiskDoesNotSimplyReturn() {
-        apply(new ClusterCommand.NodeUp(A, 2, new UUID(2, 2), NodeRole.BROKER, Set.of()));
+        apply(wiped(A));
 
         assertThat(reported).extracting(Event::kind).containsOnly(ClusterEvent.WIPED);
+    }
+
+    @Test
+    void aCommandWithoutEffectHasTheEmptyDelta() {
+        assertThat(image.apply(image.index() + 1, new ClusterCommand.Evict(C, 1, A))
+                        .delta())
+                .isEqualTo(ClusterDelta.NONE);
+    }
+
+    @Test
+    void aPlannedStopIsNoFailure() {
+        apply(new ClusterCommand.NodeLeaving(A, 1));
+        apply(new ClusterCommand.NodeDown(B, 1));
+
+        assertThat(reported.stream().distinct().map(Event::cause)).containsExactly(ClusterEvent.PLANNED_STOP, null);
+    }
+
+    @Test
+    void anEvictionAndAnEarlyFailoverHaveTheirCause() {
+        declare("v", "q", true, A, B, C);
+        apply(new ClusterCommand.Evict(C, 1, A));
+        apply(new ClusterCommand.TakeOver(A, 1));
+        QueuePlacement other = placement(declare("v", "other", true, B, C));
+        apply(new ClusterCommand.Shrink(
+                List.of(new ClusterCommand.Shrink.Step(other.incarnation(), C, other.epoch()))));
+        pause();
+
+        assertThat(reported)
+                .extracting(each -> each.kind() + " " + each.node() + " "
+                        + each.queues().get(0).names() + " " + each.cause())
+                .containsExactlyInAnyOrder(
+                        "EVICTION c [q] The node is too slow, as seen from a.",
+                        "FAILOVER a [q] The node did not respond, so synchronised mirrors took over before it counted as down.",
+                        "EVICTION c [other] The mirrors missed the mirror deadline, or their replicas failed.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostDiskLosesTheMessagesThatOnlyItHadAndNoMergeBringsThemBack(boolean isForgotten) {
+        declare("v", "alone", true, A);
+        declare("v", "mirrored", true, A, B);
+        declare("v", "elsewhere", true, B, A);
+        QueueName stale = declare("v", "stale", true, A);
+        apply(new ClusterCommand.AddReplica(List.of(new ClusterCommand.AddReplica.Step(
+                placement(stale).incarnation(), B, placement(stale).version()))));
+        apply(new ClusterCommand.NodeDown(A, 1));
+        assertThat(reported).as("the disk may return").extracting(Event::kind).doesNotContain(ClusterEvent.LOSS);
+        reported.clear();
+
+        apply(isForgotten ? new ClusterCommand.ForgetNode(A) : wiped(A));
+        pause();
+
+        assertThat(reported.stream().distinct().flatMap(each -> each.queues().stream()))
+                .containsExactly(
+                        new QueueSet("lost", "v", 1, List.of("alone")),
+                        new QueueSet("possibly_lost", "v", 1, List.of("stale")));
+    }
+
+    @Test
+    void mergingAnEmptyDiskBringsNothingBack() {
+        QueueName queue = declare("v", "q", true, A);
+        apply(new ClusterCommand.AddReplica(List.of(new ClusterCommand.AddReplica.Step(
+                placement(queue).incarnation(), B, placement(queue).version()))));
+        apply(wiped(A));
+        merge(queue, placement(queue).abandoned().get(0));
+
+        assertThat(reported).extracting(Event::kind).containsOnly(ClusterEvent.WIPED, ClusterEvent.LOSS);
+    }
+
+    private static ClusterCommand wiped(NodeName node) {
+        return new ClusterCommand.NodeUp(node, 2, new UUID(2, 2), NodeRole.BROKER, Set.of());
     }
 
     @Test

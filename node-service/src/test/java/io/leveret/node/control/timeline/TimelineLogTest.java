@@ -46,6 +46,46 @@ class TimelineLogTest {
     }
 
     @Test
+    void trafficAndRefusalsThatRelease110RecordedDisplaceNoOperation() {
+        log.add(request(1, "purge", "wages", "done"));
+        for (int i = 1; i <= TimelineLog.MAX_ENTRIES; i++) {
+            log.add(request(2 * i, "publish to", "q" + i, "done"));
+            log.add(request(2 * i + 1, "delete", "q" + i, "refused"));
+        }
+
+        assertThat(log.newestFirst()).last().isEqualTo(request(1, "purge", "wages", "done"));
+    }
+
+    @Test
+    void repeatsDisplaceOnlyEachOtherInWhateverOrderTheyCome() {
+        List<TimelineEntry> entries = new ArrayList<>(List.of(request(0, "purge", "wages", "done")));
+        for (int i = 1; i <= 3 * TimelineLog.MAX_ENTRIES; i++) {
+            entries.add(request(i, "synchronise", "q" + i % 7 % 5, "done"));
+        }
+        entries.forEach(log::add);
+        TimelineLog other = new TimelineLog();
+        Collections.shuffle(entries, new Random(1));
+        entries.forEach(other::add);
+
+        assertThat(log.newestFirst())
+                .hasSize(TimelineLog.MAX_ENTRIES)
+                .endsWith(request(0, "purge", "wages", "done"))
+                .isEqualTo(other.newestFirst());
+    }
+
+    private static TimelineEntry request(long order, String verb, String queue, String outcome) {
+        return new TimelineEntry(
+                "e" + order,
+                order,
+                order,
+                TimelineEntry.OPERATIONS,
+                new TimelineEntry.Author("ops", "api", "a"),
+                new TimelineEntry.Action(verb, "queue", "/", queue),
+                new TimelineEntry.Result(outcome, null, null, null),
+                List.of());
+    }
+
+    @Test
     void anEntryFollowsThoseOfAClockThatIsAhead() {
         log.add(Entries.of("ahead", 9_000));
         log.add(Entries.of("later", log.nextOrder(1_000)));

@@ -15,6 +15,7 @@ import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.broker.VhostResource;
 import io.leveret.node.runtime.Randomness;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -114,7 +115,22 @@ public final class UserResource {
                 body,
                 algorithm,
                 resources.context().randomness());
-        return resources.submitAndRespond(request, new DefinitionChange.PutUser(user));
+        boolean isUnchanged = hasPasswordAndTags(
+                resources.store().image().user(user.name()),
+                body.path("password").asString(""),
+                user.tags());
+        return resources
+                .submitAndRespond(request, new DefinitionChange.PutUser(user))
+                .asNoOpIf(isUnchanged);
+    }
+
+    /** Detects a repeated request, which a comparison of the hashes would miss because each has a new salt. */
+    private static boolean hasPasswordAndTags(@Nullable UserDefinition user, String password, List<String> tags) {
+        return user != null
+                && user.tags().equals(tags)
+                && user.hashingAlgorithm().equals(PasswordHash.SHA_256)
+                && PasswordHash.matches(
+                        user.passwordHash(), PasswordHash.SHA_256, password.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Parses a user from JSON. {@code hashAlgorithm} describes password_hash; a plain password gets SHA-256. */

@@ -348,6 +348,10 @@ public final class ExchangeResource {
         String source = name(request.vhost(), request.pathParam("exchange")).value();
         String destination = destination(request, kind).name();
         var vhost = resources.vhost(request, request.vhost());
+        boolean exists = resources
+                .store()
+                .image()
+                .hasBinding(new BindingDefinition(name(request), destination(request, kind), key, arguments));
         Await.result(
                 kind == Kind.QUEUE
                         ? vhost.bindQueue(destination, source, key, arguments, NO_OWNER)
@@ -356,7 +360,7 @@ public final class ExchangeResource {
         String location = URLEncoder.encode(destination, StandardCharsets.UTF_8) + "/"
                 + URLEncoder.encode(BindingView.propertiesKey(key, arguments), StandardCharsets.UTF_8)
                         .replace("%7E", "~");
-        return new HandlerResponse(201, null, Map.of("Location", location));
+        return new HandlerResponse(201, null, Map.of("Location", location)).asNoOpIf(exists);
     }
 
     private static String asString(@Nullable JsonNode value) {

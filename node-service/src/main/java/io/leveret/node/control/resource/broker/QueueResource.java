@@ -11,6 +11,8 @@ import io.leveret.model.view.QueueView;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.queue.QueueCounts;
+import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -31,10 +33,12 @@ import io.leveret.node.control.view.QueueViews;
 import io.leveret.node.control.view.SyncProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -44,6 +48,7 @@ import tools.jackson.databind.JsonNode;
 /** Routes that list, declare, delete, purge and synchronise queues. */
 public final class QueueResource {
     private static final String NO_OWNER = "";
+    private static final Duration COUNTS_TIMEOUT = Duration.ofSeconds(1);
 
     private final ResourceContext resources;
 
@@ -234,21 +239,42 @@ public final class QueueResource {
         QueueName name = name(request);
         requireExists(name);
         resources.permissions(request).checkDeleteQueue(name);
+        String note = describeContents(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
             // Bypass the ownership check, so that the CLI can delete another connection's exclusive queue.
-            return resources.submitAndRespond(request, new DefinitionChange.DeleteQueue(name));
+            return resources
+                    .submitAndRespond(request, new DefinitionChange.DeleteQueue(name))
+                    .withAuditNote(note);
         }
         Await.result(resources
                 .vhost(request, name.vhost())
                 .deleteQueue(name.value(), request.flag("if-unused"), request.flag("if-empty"), NO_OWNER));
-        return HandlerResponse.noContent();
+        return HandlerResponse.noContent().withAuditNote(note);
+    }
+
+    /** Describes what a deletion would drop. The count in queue.delete-ok omits unacked messages, and is 0 if unknown. */
+    private String describeContents(QueueName name) {
+        QueuePlacement placement = resources.store().cluster().placement(name);
+        QueueHandle handle = resources.context().queues().find(name);
+        QueueCounts counts = handle == null || placement == null || placement.leader() == null
+                ? null
+                : Await.resultOrNull(handle.counts(), COUNTS_TIMEOUT);
+        return counts == null
+                ? "The number of dropped messages is unknown, because no leader responded."
+                : describeDropped(counts.messages());
+    }
+
+    private static String describeDropped(long count) {
+        return String.format(
+                Locale.ROOT, count == 1 ? "%,d message was dropped." : "%,d messages were dropped.", count);
     }
 
     private HandlerResponse purge(ControlRequest request) {
         QueueName name = name(request);
         resources.permissions(request).checkReadQueue(name);
         requireExists(name);
+        long count;
         if (request.login() == null) {
             // Wait for up-to-date metadata first, because a new queue's handle is created shortly after its definition.
             resources.cluster().image();
@@ -256,11 +282,11 @@ public final class QueueResource {
             if (handle == null) {
                 throw ControlApiException.notFound();
             }
-            Await.result(handle.purge());
+            count = Await.result(handle.purge());
         } else {
-            Await.result(resources.vhost(name.vhost()).purge(name.value(), NO_OWNER));
+            count = Await.result(resources.vhost(name.vhost()).purge(name.value(), NO_OWNER));
         }
-        return HandlerResponse.noContent();
+        return HandlerResponse.noContent().withAuditNote(describeDropped(count));
     }
 
     private HandlerResponse runAction(ControlRequest request) {

@@ -29,15 +29,11 @@ public final class TimelineResource {
     }
 
     private HandlerResponse listNewest(ControlRequest request) {
-        int limit = TimelineView.last(request.query().getOrDefault("last", ""));
-        String kind = request.query().getOrDefault("kind", "");
-        return HandlerResponse.ok(timeline().newestFirst().stream()
-                .filter(entry -> kind.isEmpty() || kind.equals(entry.action().kind()))
-                .limit(limit)
-                .map(entry -> TimelineView.of(
-                        entry,
-                        parseJson(entry.result().before()),
-                        parseJson(entry.result().after())))
+        return HandlerResponse.ok(timeline().list(request.query()).rows().stream()
+                .map(row -> TimelineView.of(
+                        row,
+                        parseJson(row.entry().result().before()),
+                        parseJson(row.entry().result().after())))
                 .toList());
     }
 

@@ -1,0 +1,41 @@
+package io.leveret.model.timeline;
+
+import io.leveret.model.timeline.TimelineEntry.Author;
+import io.leveret.model.timeline.TimelineEntry.Result;
+import java.util.List;
+import java.util.Set;
+
+/** Assigns timeline entries to topics. Each has its own retention, so that a flood stays in its topic. Deterministic. */
+public final class Topics {
+    public static final List<String> ALL = List.of(
+            TimelineEntry.SETTINGS,
+            TimelineEntry.OPERATIONS,
+            TimelineEntry.CLUSTER,
+            TimelineEntry.REFUSED,
+            TimelineEntry.TRAFFIC);
+
+    /**
+     * The entries of one action that a full topic treats like any others. It first drops those beyond this number, of
+     * the most frequent action, so that a flapping node or a script displaces only its own entries.
+     */
+    public static final int PROTECTED_REPEATS = 20;
+
+    private static final Set<String> MESSAGE_VERBS = Set.of("publish to", "get messages from");
+
+    private Topics() {}
+
+    /** Returns an entry's topic. Release 1.1.0 recorded traffic and refusals as operations. Idempotent. */
+    public static String of(TimelineEntry entry) {
+        Result result = entry.result();
+        if (MESSAGE_VERBS.contains(entry.action().verb())
+                && !entry.author().via().equals(Author.PAGE)) {
+            return TimelineEntry.TRAFFIC;
+        } else if (result.outcome().equals(Result.REFUSED) || result.outcome().equals(Result.UNAVAILABLE)) {
+            return TimelineEntry.REFUSED;
+        }
+        boolean isUnchanged = result.before() != null
+                && result.before().equals(result.after())
+                && !result.before().equals(Result.NOT_STORED);
+        return isUnchanged && entry.topic().equals(TimelineEntry.OPERATIONS) ? TimelineEntry.TRAFFIC : entry.topic();
+    }
+}
