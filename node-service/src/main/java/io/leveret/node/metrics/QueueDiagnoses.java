@@ -39,7 +39,7 @@ public final class QueueDiagnoses {
     }
 
     public QueueDiagnoses(Supplier<DefinitionsImage> definitions, NodeClock clock) {
-        this.deadLetterQueues = new DeadLetterQueues(definitions);
+        this.deadLetterQueues = new DeadLetterQueues(definitions, clock);
         this.clock = clock;
     }
 

@@ -11,6 +11,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -21,37 +22,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Finds the queues to which dead letters can be routed. A search visits all queues of a vhost, so it must not run on an
- * event loop. Its result is cached until the definitions change. Thread-safe.
+ * event loop. Its result is cached until the definitions change, or for a large vhost a little longer. Thread-safe.
  */
 public final class DeadLetterQueues {
     /** Stands for the messages' own routing keys. No real key or queue name is this long. */
     private static final String ANY_KEY = "*".repeat(ShortString.BYTES_MAX + 1);
 
-    private final Supplier<DefinitionsImage> definitions;
-    private final Map<VhostName, Set<String>> cache = new HashMap<>();
-    private WeakReference<DefinitionsImage> cachedImage = new WeakReference<>(DefinitionsImage.EMPTY);
+    /** A vhost with more queues takes too long to search after each change. */
+    private static final int MAX_QUEUES_FOR_EXACT_RESULTS = 1_000;
 
-    public DeadLetterQueues(Supplier<DefinitionsImage> definitions) {
+    /** Less than the default diagnosis period, so that a new dead-letter queue is known before it is diagnosed. */
+    private static final long LARGE_VHOST_MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Supplier<DefinitionsImage> definitions;
+    private final NodeClock clock;
+    private final Map<VhostName, Result> cache = new HashMap<>();
+
+    private record Result(Set<String> queues, WeakReference<DefinitionsImage> image, long expiresAtNanos) {}
+
+    public DeadLetterQueues(Supplier<DefinitionsImage> definitions, NodeClock clock) {
         this.definitions = definitions;
+        this.clock = clock;
     }
 
     /** Returns a quick and thread-safe test for whether one of these queues is a dead-letter queue. */
     public synchronized Predicate<QueueName> among(Collection<QueueName> queues) {
         DefinitionsImage image = definitions.get();
-        if (cachedImage.get() != image) {
-            cachedImage = new WeakReference<>(image);
-            cache.clear();
-        }
+        long now = clock.nanoTime();
+        cache.values().removeIf(result -> result.image.get() != image && now - result.expiresAtNanos >= 0);
         Map<VhostName, Set<String>> targets = new HashMap<>();
         for (QueueName queue : queues) {
-            targets.computeIfAbsent(queue.vhost(), vhost -> cache.computeIfAbsent(vhost, key -> targets(image, key)));
+            targets.computeIfAbsent(
+                    queue.vhost(), vhost -> cache.computeIfAbsent(vhost, key -> search(image, key, now)).queues);
         }
         return queue -> targets.getOrDefault(queue.vhost(), Set.of()).contains(queue.value());
+    }
+
+    private static Result search(DefinitionsImage image, VhostName vhost, long now) {
+        boolean isLarge = image.queues(vhost).size() > MAX_QUEUES_FOR_EXACT_RESULTS;
+        return new Result(
+                targets(image, vhost), new WeakReference<>(image), now + (isLarge ? LARGE_VHOST_MAX_AGE_NANOS : 0));
     }
 
     private static Set<String> targets(DefinitionsImage image, VhostName vhost) {
