@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Diagnoses the queues that this node leads. Thread-safe. If many of them have messages, the list of diagnoses is cached
+ * Diagnoses the queues that this node leads. Thread-safe. If the cluster has many queues, the list of diagnoses is cached
  * for a few seconds, because every page of the management UI requests it.
  */
 public final class QueueDiagnoses {
@@ -51,7 +51,7 @@ public final class QueueDiagnoses {
     }
 
     /** Returns the queues that have a diagnosis, in any order. {@code flows} may block, and is not always called. */
-    public List<DiagnosedQueue> list(Supplier<Map<QueueName, FlowSnapshot>> flows) {
+    public List<DiagnosedQueue> list(int queueCount, Supplier<Map<QueueName, FlowSnapshot>> flows) {
         CacheEntry entry = cached;
         if (entry != null && clock.nanoTime() - entry.timestampNanos() < MAX_AGE_NANOS) {
             return entry.queues();
@@ -66,7 +66,7 @@ public final class QueueDiagnoses {
                         queue.vhost().value(), queue.value(), flow.backlog().messages(), diagnosis));
             }
         });
-        cached = byQueue.size() > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), queues) : null;
+        cached = queueCount > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), queues) : null;
         return queues;
     }
 }

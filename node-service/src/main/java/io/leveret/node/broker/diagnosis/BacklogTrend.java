@@ -62,14 +62,14 @@ public final class BacklogTrend {
     }
 
     private void endInterval() {
-        boolean isExplained = false;
+        boolean isShorterRunGrowing = false;
         for (Run run : runs) {
-            if (isExplained) {
+            if (isShorterRunGrowing) {
                 // Otherwise a longer step would report the same growth for many minutes after its end.
                 run.reset();
             } else {
                 run.endInterval();
-                isExplained = run.isGrowing;
+                isShorterRunGrowing = run.isGrowing;
             }
         }
         lowest = length;

@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
  * docs/operating/troubleshooting.md. Deterministic.
  */
 public final class FlowDiagnoser {
-    /** The periods allowed for what is often slow on purpose: one job at a time, or polling. */
+    /** The periods allowed for what is often slow on purpose: long jobs, scheduled tasks, or polling. */
     private static final int SLOW_PERIODS = 5;
 
     /** A queue that has had consumers for this many periods is a work queue, even if it also receives dead letters. */
     private static final int WORK_QUEUE_PERIODS = 15;
+
+    /** Limits the allowance for slow acks, so that one very long job does not hide the next hang. */
+    private static final int MAX_HELD_PERIODS = 60;
 
     private static final int MIN_LOOP_REQUEUES = 5;
 
@@ -44,7 +47,7 @@ public final class FlowDiagnoser {
                         .toList();
         this.isParked = consumers.isEmpty()
                 && (receivesDeadLetters || backlog.isExpiring())
-                && flow.attendance().longestConsumedMillis() < WORK_QUEUE_PERIODS * period;
+                && flow.presence().longestConsumedMillis() < WORK_QUEUE_PERIODS * period;
     }
 
     /** Returns the queue's most specific problem, or null if it has none or has not been observed for long enough. */
@@ -56,8 +59,11 @@ public final class FlowDiagnoser {
 
     /** Whether the client has held messages for much longer than it usually needs. */
     public static boolean isStuck(FlowSnapshot flow, Client client) {
-        long allowed = flow.periodMillis() * (client.held() == 1 ? SLOW_PERIODS : 1);
-        return isObserved(flow) && client.heldMillis() >= Math.max(allowed, 2 * client.usualHeldMillis());
+        // A client that has acked before may be running one long job while the others wait in its prefetch buffer.
+        boolean mayBeWorking = client.held() == 1 || client.lastAckMillis() != null;
+        long minimum = flow.periodMillis() * (mayBeWorking ? SLOW_PERIODS : 1);
+        long usual = Math.min(2 * client.usualHeldMillis(), MAX_HELD_PERIODS * flow.periodMillis());
+        return isObserved(flow) && client.heldMillis() >= Math.max(minimum, usual);
     }
 
     private static boolean isObserved(FlowSnapshot flow) {
@@ -70,15 +76,15 @@ public final class FlowDiagnoser {
             return diagnosis(
                     DiagnosisKind.REDELIVERY_LOOP,
                     loop.millis(),
-                    "redelivery loop: the same message was requeued " + Wording.count(loop.requeues(), "time") + " in "
-                            + Wording.duration(loop.millis()) + ", last by " + loop.lastClient());
+                    "redelivery loop: the same message was requeued " + DiagnosisFormat.count(loop.requeues(), "time")
+                            + " in " + DiagnosisFormat.duration(loop.millis()) + ", last by " + loop.lastClient());
         }
         Diagnosis stuck = flow.clients().isEmpty() ? null : findStuckClient();
         if (stuck != null) {
             return stuck;
         }
         if (lacksConsumer()) {
-            long millis = flow.attendance().unattendedMillis();
+            long millis = flow.presence().absentMillis();
             return diagnosis(DiagnosisKind.NO_CONSUMER, millis, "no consumer for " + duration(millis));
         }
         Growth growth = flow.growth();
@@ -89,30 +95,44 @@ public final class FlowDiagnoser {
         return diagnosis(
                 DiagnosisKind.GROWING,
                 growth.millis(),
-                "growing by " + Wording.rate(growth.perSecond()) + ": " + causeOfGrowth());
+                "growing by " + DiagnosisFormat.rate(growth.perSecond()) + ": " + causeOfGrowth());
     }
 
     private @Nullable Diagnosis findStuckClient() {
         List<Client> stuck =
                 flow.clients().stream().filter(client -> isStuck(flow, client)).toList();
         if (stuck.isEmpty()) {
-            return null;
+            return findIdleConsumer();
         }
         Client worst = Collections.max(stuck, Comparator.comparingLong(Client::held));
-        String others = stuck.size() == 1 ? "" : ", like " + Wording.count(stuck.size() - 1L, "other consumer");
+        String others = stuck.size() == 1 ? "" : ", like " + DiagnosisFormat.count(stuck.size() - 1L, "other consumer");
         return diagnosis(
                 DiagnosisKind.STUCK_CONSUMER,
                 worst.heldMillis(),
-                worst.name() + " has held " + Wording.count(worst.held(), "message") + " for "
+                worst.name() + " has held " + DiagnosisFormat.count(worst.held(), "message") + " for "
                         + duration(worst.heldMillis()) + " without an ack" + others);
     }
 
+    /** Finds consumers that take nothing although messages are ready, such as one that has stopped reading its socket. */
+    private @Nullable Diagnosis findIdleConsumer() {
+        Client latest = consumers.stream()
+                .filter(consumer -> consumer.role() == Role.ACTIVE_CONSUMER)
+                .min(Comparator.comparingLong(Client::idleMillis))
+                .orElse(null);
+        long millis = latest == null ? 0 : Math.min(latest.idleMillis(), backlog.stalledMillis());
+        if (latest == null || backlog.ready() == 0 || backlog.unacked() > 0 || millis < SLOW_PERIODS * period) {
+            return null;
+        }
+        return diagnosis(
+                DiagnosisKind.STUCK_CONSUMER, millis, latest.name() + " has taken no message for " + duration(millis));
+    }
+
     private boolean lacksConsumer() {
-        long allowed = period * (flow.attendance().isPolled() ? SLOW_PERIODS : 1);
+        long allowed = period * (flow.presence().isPolled() ? SLOW_PERIODS : 1);
         return consumers.isEmpty()
                 && !isParked
                 && backlog.ready() > 0
-                && Math.min(flow.attendance().unattendedMillis(), backlog.millis()) >= allowed;
+                && Math.min(flow.presence().absentMillis(), backlog.millis()) >= allowed;
     }
 
     private String causeOfGrowth() {
@@ -120,7 +140,7 @@ public final class FlowDiagnoser {
             return "its dead letters are not accepted by their target queues";
         } else if (!consumers.isEmpty()) {
             return slownessOfConsumers();
-        } else if (flow.attendance().isPolled()) {
+        } else if (flow.presence().isPolled()) {
             return "it has no consumer, and is not polled fast enough";
         }
         return isParked ? "it receives dead letters, and has no consumer" : "it has no consumer";
@@ -133,9 +153,10 @@ public final class FlowDiagnoser {
         }
         Client fullest = Collections.max(consumers, Comparator.comparingLong(Client::held));
         if (backlog.unacked() > backlog.ready() && fullest.prefetch() == 0) {
-            return fullest.name() + " has no prefetch limit, and holds " + Wording.count(fullest.held(), "message");
+            return fullest.name() + " has no prefetch limit, and holds "
+                    + DiagnosisFormat.count(fullest.held(), "message");
         }
-        String all = "its " + Wording.count(consumers.size(), "consumer");
+        String all = "its " + DiagnosisFormat.count(consumers.size(), "consumer");
         if (consumers.stream().anyMatch(consumer -> consumer.role() == Role.WAITING_CONSUMER)) {
             return "only one of " + all + " is active";
         }
@@ -149,11 +170,15 @@ public final class FlowDiagnoser {
     /** Formats the duration of a problem, which is a lower bound if it began about when the observation did. */
     private String duration(long millis) {
         boolean isLowerBound = flow.isPartial() && millis > flow.observedMillis() - period;
-        return (isLowerBound ? "at least " : "") + Wording.duration(millis);
+        return (isLowerBound ? "at least " : "") + DiagnosisFormat.duration(millis);
     }
 
     private Diagnosis diagnosis(DiagnosisKind kind, long millis, String text) {
-        boolean isCritical = backlog.stalledMillis() >= period && !isParked;
+        // Messages may be held on purpose, like Celery's scheduled tasks. That is harmless while no others wait.
+        boolean mayBeScheduled = kind == DiagnosisKind.STUCK_CONSUMER
+                && backlog.ready() == 0
+                && consumers.stream().anyMatch(consumer -> consumer.lastAckMillis() != null);
+        boolean isCritical = backlog.stalledMillis() >= period && !isParked && !mayBeScheduled;
         return new Diagnosis(kind.word(), isCritical ? Diagnosis.CRITICAL : Diagnosis.WARNING, text, millis / 1_000);
     }
 }

@@ -18,7 +18,7 @@ public record FlowSnapshot(
         long observedMillis,
         boolean isPartial,
         Backlog backlog,
-        Attendance attendance,
+        ConsumerPresence presence,
         List<Client> clients,
         @Nullable Loop loop,
         @Nullable Growth growth) {
@@ -53,11 +53,11 @@ public record FlowSnapshot(
     /**
      * How clients have served the queue.
      *
-     * @param unattendedMillis the time since it last had a consumer, or a client took a message
+     * @param absentMillis the time since it last had a consumer, or a client took a message
      * @param isPolled whether it was last served by basic.get or an on-demand consumer, which come and go
      * @param longestConsumedMillis the longest time for which it had consumers without interruption
      */
-    public record Attendance(long unattendedMillis, boolean isPolled, long longestConsumedMillis) {}
+    public record ConsumerPresence(long absentMillis, boolean isPolled, long longestConsumedMillis) {}
 
     /**
      * A consumer, or a channel that holds messages of a cancelled consumer or from basic.get.
@@ -65,7 +65,8 @@ public record FlowSnapshot(
      * @param name what to call the client in a sentence
      * @param prefetch 0 if it has no limit
      * @param heldMillis how long it has held messages without settling any; 0 if it holds none
-     * @param usualHeldMillis the longest such time that has recently ended with an ack
+     * @param idleMillis how long it has held no message; 0 if it holds any
+     * @param usualHeldMillis the longest {@code heldMillis} that has recently ended with an ack
      * @param lastAckMillis null if it has not acked
      */
     public record Client(
@@ -75,6 +76,7 @@ public record FlowSnapshot(
             int prefetch,
             long held,
             long heldMillis,
+            long idleMillis,
             long usualHeldMillis,
             @Nullable Long lastAckMillis) {}
 

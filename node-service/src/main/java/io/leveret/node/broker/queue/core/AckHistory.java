@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** When a subscription has settled its deliveries, in monotonic milliseconds. Deterministic; not thread-safe. */
 final class AckHistory {
-    /** Each quicker ack lowers the usual time by this part, so that one slow job is forgotten after a few dozen. */
+    /** Each quicker ack lowers the usual time by this part, so one slow job has no effect after a few dozen acks. */
     private static final int DECAY_DIVISOR = 8;
 
     private long heldSince;
@@ -26,7 +26,7 @@ final class AckHistory {
         heldSince = now;
     }
 
-    /** Only meaningful while the subscription holds messages. */
+    /** Returns the time since the subscription started to hold messages, or last settled one. */
     long heldMillis(long now) {
         return now - heldSince;
     }

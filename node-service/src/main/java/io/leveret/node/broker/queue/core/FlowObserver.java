@@ -44,7 +44,7 @@ final class FlowObserver {
 
     private long backlogSince;
     private long completedAt;
-    private long attendedAt;
+    private long servedAt;
     private long consumedSince;
     private long longestConsumedMillis;
     private boolean isPolled;
@@ -114,7 +114,7 @@ final class FlowObserver {
         }
         SubscriptionOptions options = subscription.options();
         if (options.isPassive() && options.purpose() == Purpose.CLIENT) {
-            attendedAt = now();
+            servedAt = now();
             isPolled = true;
         }
     }
@@ -158,7 +158,7 @@ final class FlowObserver {
         if (!isObserving) {
             startObserving(now);
         }
-        updateAttendance(now);
+        updatePresence(now);
         updateBacklog(now);
         return now;
     }
@@ -166,7 +166,7 @@ final class FlowObserver {
     private void startObserving(long now) {
         isObserving = true;
         observedSince = now;
-        attendedAt = now;
+        servedAt = now;
         completedAt = now;
         hadBacklog = false;
         hadConsumers = false;
@@ -174,18 +174,18 @@ final class FlowObserver {
         requeues = null;
     }
 
-    private void updateAttendance(long now) {
+    private void updatePresence(long now) {
         boolean hasConsumers = consumers.count() > 0;
         long newCompleted = counters.acked + counters.deliveredNoAck + counters.getsNoAck;
         if (newCompleted != completed) {
             completed = newCompleted;
             completedAt = now;
-            attendedAt = now;
+            servedAt = now;
         }
         if (hasConsumers || hadConsumers) {
             consumedSince = hadConsumers ? consumedSince : now;
             longestConsumedMillis = Math.max(longestConsumedMillis, now - consumedSince);
-            attendedAt = now;
+            servedAt = now;
             isPolled = isOnDemand;
         }
         hadConsumers = hasConsumers;
@@ -225,7 +225,7 @@ final class FlowObserver {
                         now - backlogSince,
                         Math.min(now - backlogSince, now - completedAt),
                         isExpiring()),
-                new FlowSnapshot.Attendance(now - attendedAt, isPolled, longestConsumedMillis),
+                new FlowSnapshot.ConsumerPresence(now - servedAt, isPolled, longestConsumedMillis),
                 clients(now),
                 loop == null ? null : new FlowSnapshot.Loop(loop.count, loop.lastAt - loop.firstAt, name(loop.lastBy)),
                 trend == null ? null : trend.growth());
@@ -251,6 +251,7 @@ final class FlowObserver {
                         options.prefetch(),
                         held,
                         held == 0 ? 0 : acks.heldMillis(now),
+                        held == 0 ? acks.heldMillis(now) : 0,
                         acks.usualHeldMillis(),
                         acks.lastAckMillis(now)));
             }

@@ -6,6 +6,7 @@ import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -13,6 +14,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.view.ClusterView;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +78,10 @@ public final class DiagnosisResource {
     }
 
     private static List<DiagnosedQueue> localQueues(ControlContext context) {
+        Collection<QueuePlacement> queues =
+                context.store().cluster().placements().values();
         return context.statistics()
                 .diagnoses()
-                .list(() -> Await.result(context.replicas()
-                        .flows(context.store().cluster().placements().values())));
+                .list(queues.size(), () -> Await.result(context.replicas().flows(queues)));
     }
 }

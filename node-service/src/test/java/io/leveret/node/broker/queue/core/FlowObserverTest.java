@@ -323,6 +323,49 @@ class FlowObserverTest {
     }
 
     @Test
+    void aWorkerThatHasAckedMayRunALongJobWithOthersPrefetched() {
+        publish(1_000);
+        Worker worker = consumer(250);
+        worker.ack(1);
+        neverDiagnosed(300, second -> {});
+
+        assertThat(text()).isEqualTo("mailer-6 has held 250 messages for 5 minutes without an ack");
+        assertThat(diagnosis().isCritical()).isTrue();
+    }
+
+    @Test
+    void scheduledTasksAreNotCriticalWhileNothingElseWaits() {
+        publish(3);
+        consumer(10).ack(1);
+        pass(600);
+
+        assertThat(diagnosis().kind()).isEqualTo("stuck_consumer");
+        assertThat(diagnosis().isCritical()).isFalse();
+    }
+
+    @Test
+    void aVeryLongJobDoesNotHideTheNextHang() {
+        publish(10);
+        Worker worker = consumer(1);
+        pass(86_400);
+        worker.ack(1);
+        pass(3_600);
+
+        assertThat(text()).isEqualTo("mailer-6 has held 1 message for 60 minutes without an ack");
+    }
+
+    @Test
+    void aConsumerThatTakesNothingIsStuck() {
+        Worker worker = consumer(10);
+        queue.inside(worker.client.subscription::pause);
+        pass(3_600);
+        publish(14_000);
+        neverDiagnosed(300, second -> {});
+
+        assertThat(text()).isEqualTo("mailer-6 has taken no message for 5 minutes");
+    }
+
+    @Test
     void aCancelledConsumerThatKeepsItsMessagesIsStuck() {
         publish(2);
         queue.inside(consumer(10).client.subscription::cancel);

@@ -1,12 +1,12 @@
 package io.leveret.node.broker.diagnosis;
 
 /** Formats the numbers in a diagnosis. Avoids {@link String#format}, because 50,000 queues may have one. */
-final class Wording {
+final class DiagnosisFormat {
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
     private static final long DAY = 24 * HOUR;
 
-    private Wording() {}
+    private DiagnosisFormat() {}
 
     /** Returns a number with its noun, such as "1 message" or "14,000 messages". */
     static String count(long number, String noun) {
