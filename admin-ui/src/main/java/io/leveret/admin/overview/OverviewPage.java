@@ -7,6 +7,7 @@ import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.history.History;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.AlarmBanners;
+import io.leveret.admin.web.page.DiagnosisCache;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
@@ -36,13 +37,21 @@ class OverviewPage {
     private final History history;
     private final Charts charts;
     private final QueueList queueList;
+    private final DiagnosisCache diagnoses;
     private final Clock clock;
 
-    OverviewPage(BrokerQueries queries, History history, Charts charts, QueueList queueList, Clock clock) {
+    OverviewPage(
+            BrokerQueries queries,
+            History history,
+            Charts charts,
+            QueueList queueList,
+            DiagnosisCache diagnoses,
+            Clock clock) {
         this.queries = queries;
         this.history = history;
         this.charts = charts;
         this.queueList = queueList;
+        this.diagnoses = diagnoses;
         this.clock = clock;
     }
 
@@ -66,7 +75,7 @@ class OverviewPage {
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
         model.addAttribute("bridges", frame.isMonitoring() ? bridgeNotices() : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
-        model.addAttribute("diagnoses", DiagnosisPanel.of(queueList, frame));
+        model.addAttribute("diagnoses", DiagnosisPanel.of(diagnoses.of(frame), cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
         model.addAttribute("ports", ports(overview.listeners(), request));

@@ -49,7 +49,8 @@ public record MessageRow(
             return null;
         }
         Long dueAt = message.dueAtMillis();
-        return Pill.of("busy", message.state() + (dueAt == null ? "" : ", due " + relativeTime(dueAt)));
+        return Pill.of(
+                isUnacked() ? "" : "busy", message.state() + (dueAt == null ? "" : ", due " + relativeTime(dueAt)));
     }
 
     /** Explains the reason for which the message was dead-lettered. Empty if it is unknown. */

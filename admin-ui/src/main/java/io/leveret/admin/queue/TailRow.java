@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A message from the tail of a queue, formatted for display. */
 public record TailRow(TailedMessage message) {
     public Pill state() {
-        return Pill.of(message.state().equals("unacked") ? "busy" : "", message.state());
+        return Pill.of("", message.state());
     }
 
     public String head() {

@@ -55,8 +55,9 @@ class OverviewPageTest extends AdminTest {
         NODE.shows(FakeCluster.OVERVIEW_WITH_SAMPLES, overview);
 
         assertThat(PageClient.loggedIn(port, "mgt").get("/?span=1+week").body())
-                // The axes end above the sampled 43,210 messages, and above the sampled rate of 154 per second.
                 .contains(">50 k</text>", ">200</text>", ">1 hour<")
+                // 4,000, 43,210 and now 12,580 ready messages. Rates of 154, 77 (over 40 seconds) and now 70.
+                .contains("50.0,129.4 50.0,25.9 554.0,106.8", "50.0,38.4 50.0,89.2 554.0,93.8")
                 .doesNotContain(">1 day<");
         assertThat(NODE.received())
                 .filteredOn(request -> request.target().startsWith("/overview?recent"))

@@ -81,15 +81,10 @@ public record Chart(
         for (int i = 0; i <= GRID_LINES; i++) {
             grid.add(formatCoord(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
         }
+        boolean isCount = series.stream().allMatch(item -> item.unit().isEmpty());
+        String middle = isCount && top % 2 != 0 ? "" : formatAxisLabel(top / 2);
         return new Chart(
-                id,
-                title,
-                lines,
-                grid,
-                formatAxisLabel(top / 2),
-                formatAxisLabel(top),
-                times(instants),
-                marks(events, instants));
+                id, title, lines, grid, middle, formatAxisLabel(top), times(instants), marks(events, instants));
     }
 
     private static List<Mark> marks(List<Event> events, List<Instant> instants) {

@@ -61,7 +61,7 @@ public record ConsumerRow(ConsumerView consumer) {
         if (seconds == null) {
             return consumer.unacked() == null ? Formats.UNKNOWN : "none yet";
         }
-        return Formats.duration(Duration.ofSeconds(seconds)) + " ago";
+        return seconds == 0 ? "just now" : Formats.duration(Duration.ofSeconds(seconds)) + " ago";
     }
 
     /** Lists the exclusive flag and the arguments. Empty for most consumers. */

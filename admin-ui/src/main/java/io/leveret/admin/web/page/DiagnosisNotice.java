@@ -27,7 +27,7 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
             case REDELIVERY_LOOP -> "Look at the first messages. A delivery limit or delayed retries end such a loop.";
             case STUCK_CONSUMER -> "Check the client. Closing its connection requeues the messages that it holds.";
             case NO_CONSUMER -> "Start a consumer, or delete the queue if it is no longer needed.";
-            case GROWING -> "Add consumers, raise their prefetch, or publish less.";
+            case GROWING -> "Address the named cause, add consumers, or publish less.";
         };
     }
 }

@@ -10,7 +10,6 @@ import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.StandbyView;
@@ -21,8 +20,6 @@ import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,25 +40,30 @@ class PageFrameAdvice implements ClusterCache {
     private final BrokerQueries queries;
     private final QueueList queueList;
     private final NodeMonitor nodeMonitor;
+    private final DiagnosisCache diagnoses;
     private final Clock clock;
     private final AtomicReference<@Nullable VerdictCache> verdictCache = new AtomicReference<>();
     private @Nullable Health cachedHealth;
 
-    PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeMonitor nodeMonitor, Clock clock) {
+    PageFrameAdvice(
+            BrokerQueries queries,
+            QueueList queueList,
+            NodeMonitor nodeMonitor,
+            DiagnosisCache diagnoses,
+            Clock clock) {
         this.queries = queries;
         this.queueList = queueList;
         this.nodeMonitor = nodeMonitor;
+        this.diagnoses = diagnoses;
         this.clock = clock;
     }
 
-    /** The cached state. {@code diagnosed} has the number of queues with a diagnosis, for each set of visible vhosts. */
     private record Health(
             long fetchedAtMillis,
             OverviewView overview,
             ClusterState nodes,
             List<String> vhosts,
-            List<StandbyView> replicated,
-            Map<Set<String>, Long> diagnosed) {}
+            List<StandbyView> replicated) {}
 
     /** The number of queues per vhost and safety rating, with the inputs that it was computed from. */
     private record VerdictCache(
@@ -88,7 +90,7 @@ class PageFrameAdvice implements ClusterCache {
     private PageFrame.StatusBar bar(SignedInUser user) {
         Health health = health();
         List<String> vhosts = health.vhosts().stream().filter(user::maySee).toList();
-        long diagnosed = health.diagnosed().computeIfAbsent(Set.copyOf(vhosts), this::countDiagnosed);
+        long diagnosed = diagnoses.of(vhosts, health.nodes()).total();
         return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
@@ -125,8 +127,7 @@ class PageFrameAdvice implements ClusterCache {
         List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
-        Health health =
-                new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts(), new ConcurrentHashMap<>());
+        Health health = new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts());
         cachedHealth = health;
         return health;
     }
@@ -137,15 +138,6 @@ class PageFrameAdvice implements ClusterCache {
             return queries.list(ControlPath.of("standby"), StandbyView.class);
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             return List.of();
-        }
-    }
-
-    /** Returns the number of queues with a diagnosis. If it is unknown, the header says nothing about them. */
-    private long countDiagnosed(Set<String> vhosts) {
-        try {
-            return queueList.diagnoses(new DiagnosisQuery(vhosts, 0)).total();
-        } catch (BrokerRefusedException | BrokerUnavailableException e) {
-            return 0;
         }
     }
 

@@ -51,6 +51,15 @@ class ChartTest {
     }
 
     @Test
+    void aCountHasNoFractionOnItsAxis() {
+        Chart.Series ready = new Chart.Series("Ready", List.of(0.0, 1.0), "");
+
+        assertThat(Chart.of("ready", "Ready", List.of(START, START.plusSeconds(5)), List.of(ready), List.of())
+                        .middle())
+                .isEmpty();
+    }
+
+    @Test
     void aChartNeedsTwoSamples() {
         assertThat(chart(List.of(0L), List.of(5.0)).isEmpty()).isTrue();
         assertThat(chart(List.of(), List.of()).isEmpty()).isTrue();

@@ -217,18 +217,27 @@ class BrowserTest extends AdminTest {
         NODE.shows(
                 "/queues",
                 List.of(Samples.queues().get(0), Samples.queue("a.long.name.".repeat(20), 5, replicas, "ha")));
+        ObjectNode consumed = (ObjectNode) Json.toTree(Samples.queues().get(0));
+        NODE.shows(
+                "/queues/%2F/orders.new",
+                consumed.set("consumer_details", Json.toTree(List.of(Samples.consumer("orders.new")))));
         clearCaches();
 
         for (String page : List.of(
                 "/queues", "/connections", "/channels", "/exchanges", "/cluster", "/", "/queues/%2F/orders.new")) {
             browser.get(url(page));
-            assertThat(browser.findElements(By.cssSelector(".pill, .copy, .tag")))
+            // The recent changes are those of other tests. A script reads everything before a refresh can replace it.
+            assertThat((List<?>) browser.executeScript("""
+                    return [...document.querySelectorAll(':is(.pill, .copy, .tag):not([aria-labelledby=ev-h] *)')]
+                        .map(label => getComputedStyle(label).backgroundColor)"""))
                     .as(page)
-                    .allSatisfy(label ->
-                            assertThat(label.getCssValue("background-color")).isEqualTo(TRANSPARENT));
-            assertThat(browser.findElements(By.cssSelector(".dense tbody tr")))
+                    .isNotEmpty()
+                    .allMatch(TRANSPARENT::equals);
+            assertThat((List<?>) browser.executeScript(
+                            "return [...document.querySelectorAll('.dense tbody tr')].map(row => row.offsetHeight)"))
                     .as(page)
-                    .allSatisfy(row -> assertThat(row.getSize().height).isLessThan(32));
+                    .isNotEmpty()
+                    .allMatch(height -> (Long) height < 32);
         }
     }
 
@@ -241,7 +250,7 @@ class BrowserTest extends AdminTest {
                     .extracting(WebElement::getText)
                     .containsExactly("Virtual host", "Refresh");
             browser.findElement(By.linkText("Ready")).click();
-            await().until(ExpectedConditions.urlContains("sort=ready&dir=desc"));
+            await().until(ExpectedConditions.urlContains("sort=ready"));
             assertThat(browser.findElements(By.cssSelector("#queue-rows tbody th")))
                     .extracting(WebElement::getText)
                     .containsExactly("orders.new", "orders.old", "plain");

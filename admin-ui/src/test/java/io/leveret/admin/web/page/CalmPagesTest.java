@@ -104,9 +104,12 @@ class CalmPagesTest extends AdminTest {
     }
 
     @Test
-    void theOverviewSaysWhichNodesGaveNoDiagnoses() throws Exception {
+    void thePagesSayWhichNodesGaveNoDiagnoses() throws Exception {
         NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
 
+        assertThat(List.of(page("/"), page("/queues?diagnosis=any")))
+                .allMatch(page -> page.contains("No diagnoses from rabbit1, rabbit2, rabbit3"));
+        NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(500, "internal", "failed"));
         assertThat(page("/")).contains("No diagnoses from rabbit1, rabbit2, rabbit3");
     }
 
