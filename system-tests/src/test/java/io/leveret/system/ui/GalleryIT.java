@@ -2,25 +2,15 @@ package io.leveret.system.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Takes pictures of every page of a busy cluster at three widths, light and dark. */
+/** Takes pictures of every page of a busy cluster, and of its incidents, at three widths, light and dark. */
 @Tag("gallery")
 class GalleryIT {
     private static final List<Integer> WIDTHS = List.of(390, 820, 1400);
@@ -29,28 +19,41 @@ class GalleryIT {
 
     @Test
     void everyPageFitsAPhoneATabletAndADesk() throws Exception {
-        ScheduledExecutorService shop = Executors.newSingleThreadScheduledExecutor();
         try (Cluster cluster = Cluster.start("gallery", 3);
-                Operator operator = new Operator(cluster)) {
-            String definitions = Files.readString(Path.of("src/test/resources/gallery.json"));
-            assertThat(cluster.api("POST", "/api/definitions", definitions).status())
-                    .isLessThan(300);
-            try (Connection connection = cluster.connect(1)) {
-                trade(connection, shop);
-                take(operator, "login", "/login");
-                operator.logsIn();
-                takeAll(operator);
-            }
-            cluster.kill(3);
-            operator.reads("#health", "2 of 3");
-            take(operator, "node-down", "/");
-            cluster.kill(2);
-            operator.reads("main", "force_boot");
-            take(operator, "no-majority", "/");
-        } finally {
-            shop.shutdownNow();
+                Operator operator = new Operator(cluster);
+                Shop shop = new Shop(cluster)) {
+            shop.open();
+            take(operator, "login", "/login");
+            operator.logsIn();
+            takeAll(operator);
+            shop.causeFlowProblems();
+            takeFlowProblems(operator);
+            takeOutages(operator, cluster);
         }
         assertThat(tooWide).as("pages that scroll sideways").isEmpty();
+    }
+
+    private void takeFlowProblems(Operator operator) throws IOException {
+        operator.opens("/");
+        operator.reads("#diagnoses", "mail.transactional", "mail.newsletter", "invoices.render");
+        take(operator, "flow-problems", "/");
+        take(operator, "queues-problems", "/queues");
+        take(operator, "queue", "/queues/%2F/mail.transactional?span=1+minute");
+    }
+
+    private void takeOutages(Operator operator, Cluster cluster) throws Exception {
+        assertThat(cluster.leader(Shop.BUSIEST_QUEUE)).isEqualTo(3);
+        cluster.kill(3);
+        operator.reads("#health", "2 of 3");
+        operator.opens("/queues/%2F/" + Shop.BUSIEST_QUEUE);
+        operator.reads("#past", "New leader at");
+        take(operator, "node-down", "/");
+        take(operator, "queues-node-down", "/queues");
+        take(operator, "failover", "/queues/%2F/" + Shop.BUSIEST_QUEUE + "?span=1+minute");
+        cluster.kill(2);
+        operator.opens("/");
+        operator.reads("main", "force_boot");
+        takeOpenPage(operator, "no-majority");
     }
 
     private void takeAll(Operator operator) throws IOException {
@@ -70,7 +73,7 @@ class GalleryIT {
         take(operator, "topology", "/topology");
         take(operator, "exchange", "/exchanges/%2F/shop");
         take(operator, "exchange-delete", "/exchange/delete?in=%2F&name=shop");
-        take(operator, "queue", "/queues/%2F/orders.new");
+        take(operator, "queue-healthy", "/queues/%2F/orders.new");
         take(operator, "tail", "/queue/tail?in=%2F&name=orders.failed");
         take(operator, "messages", "/queue/messages?in=%2F&name=orders.failed");
         take(operator, "moves", "/queue/moves?in=%2F&name=orders.failed");
@@ -90,9 +93,11 @@ class GalleryIT {
     /** Replaces the picture of the empty form, because the README shows this one. */
     private void takePolicyWithPreview(Operator operator) throws IOException {
         operator.opens("/policies");
-        operator.enters("Name", "audit");
-        operator.enters("Pattern", "^audit$");
-        operator.clicks("Two replicas");
+        operator.unfolds("Add / update a policy");
+        operator.enters("Name", "orders");
+        operator.enters("Pattern", "^orders\\.");
+        operator.enters("Priority", "1");
+        operator.clicks("Mirror to all nodes");
         operator.reads("#policy-preview", "to copy");
         takeOpenPage(operator, "policies");
     }
@@ -109,40 +114,5 @@ class GalleryIT {
                 tooWide.add(name + " at " + width);
             }
         }
-    }
-
-    /** Orders come in, and a few of them fail, so that lists and charts have something to show. */
-    private static void trade(Connection connection, ScheduledExecutorService shop) throws IOException {
-        Channel channel = connection.createChannel();
-        channel.basicQos(50);
-        channel.basicConsume(
-                "orders.new",
-                false,
-                (tag, order) -> {
-                    long number = order.getEnvelope().getDeliveryTag();
-                    if (number % 100 == 0) {
-                        channel.basicReject(number, false);
-                    } else {
-                        channel.basicAck(number, false);
-                    }
-                },
-                tag -> {});
-        channel.confirmSelect();
-        shop.scheduleWithFixedDelay(
-                () -> {
-                    String order = "{\"order\": " + channel.getNextPublishSeqNo() + "}";
-                    try {
-                        channel.basicPublish(
-                                "shop",
-                                "order.new",
-                                MessageProperties.PERSISTENT_TEXT_PLAIN,
-                                order.getBytes(StandardCharsets.UTF_8));
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                },
-                0,
-                50,
-                TimeUnit.MILLISECONDS);
     }
 }
