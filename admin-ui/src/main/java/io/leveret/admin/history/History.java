@@ -41,8 +41,9 @@ public class History implements DeletionLog {
     /** Returns the first rows of the default listing, without access filtering. */
     public List<ChangeRow> newest(int count) {
         boolean isCurrent = importer.catchUp();
-        TimelineQuery query = parseQuery(Map.of("last", Integer.toString(count)));
-        return new Listing(TimelineListing.of(read(query, false).iterator(), query), isCurrent).rows();
+        TimelineQuery query = parseQuery(
+                Map.of("topic", TimelineQuery.AUDIT_TOPICS, "fold", "true", "last", Integer.toString(count)));
+        return new Listing(TimelineListing.of(part -> read(part, false).iterator(), query), isCurrent).rows();
     }
 
     /** Throws a user-facing {@link IllegalArgumentException} for a bad parameter. */
@@ -53,9 +54,12 @@ public class History implements DeletionLog {
     /** Lists what the user may see. Counting the traffic that the query hides requires reading it. */
     Listing listVisible(SignedInUser user, TimelineQuery query, boolean countsHiddenTraffic) {
         boolean isCurrent = importer.catchUp();
-        Stream<TimelineEntry> visible = read(query, countsHiddenTraffic)
-                .flatMap(entry -> TimelineAccessFilter.visiblePart(entry, user).stream());
-        return new Listing(TimelineListing.of(visible.iterator(), query), isCurrent);
+        TimelineListing page = TimelineListing.of(
+                part -> read(part, countsHiddenTraffic)
+                        .flatMap(entry -> TimelineAccessFilter.visiblePart(entry, user).stream())
+                        .iterator(),
+                query);
+        return new Listing(page, isCurrent);
     }
 
     /** Lazily reads the rows that may match the query, newest first. */

@@ -1,7 +1,9 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.web.page.PageQuery;
+import io.leveret.model.timeline.TimelineQuery;
 import io.leveret.model.timeline.Topics;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -9,8 +11,21 @@ import java.util.stream.Stream;
 /** The filter form of the History page, and the links that keep its values. */
 public record HistoryFilters(PageQuery query) {
     /** The fields that the form shows only on request. */
-    private static final List<String> FOLDED_FIELDS =
+    private static final List<String> COLLAPSED_FIELDS =
             List.of("kind", "vhost", "name", "user", "since", "until", "fold");
+
+    private static final String ROWS_PER_PAGE = "100";
+
+    /** Returns the listing's parameters. Unlike the HTTP API, the page folds, and shows only one object's traffic. */
+    Map<String, String> withDefaults() {
+        Map<String, String> parameters = new HashMap<>(query.parameters());
+        parameters.values().removeIf(String::isEmpty);
+        parameters.putIfAbsent("last", ROWS_PER_PAGE);
+        parameters.putIfAbsent("fold", "true");
+        parameters.putIfAbsent(
+                "topic", value("name").isEmpty() ? TimelineQuery.AUDIT_TOPICS : TimelineQuery.ALL_TOPICS);
+        return parameters;
+    }
 
     public String value(String name) {
         return query.value(name);
@@ -30,7 +45,7 @@ public record HistoryFilters(PageQuery query) {
 
     /** Whether a field under "More filters" has a value that the heading does not show. */
     public boolean isExpanded() {
-        return (object().isEmpty() ? FOLDED_FIELDS.stream() : Stream.of("user", "since", "until", "fold"))
+        return (object().isEmpty() ? COLLAPSED_FIELDS.stream() : Stream.of("user", "since", "until", "fold"))
                 .anyMatch(name -> !value(name).isEmpty());
     }
 

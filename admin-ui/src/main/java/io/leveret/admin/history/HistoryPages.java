@@ -13,7 +13,6 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.TimelineQuery;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -26,8 +25,6 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** The History page, which lists changes and cluster events. */
 @Page
 class HistoryPages {
-    private static final String ROWS_PER_PAGE = "100";
-
     private final History history;
     private final BrokerCommands commands;
 
@@ -38,12 +35,11 @@ class HistoryPages {
 
     @GetMapping("/history")
     String list(@ModelAttribute("frame") PageFrame frame, Model model) {
-        model.addAttribute("filters", new HistoryFilters(frame.query()));
-        Map<String, String> parameters = new HashMap<>(frame.query().parameters());
-        parameters.putIfAbsent("last", ROWS_PER_PAGE);
+        HistoryFilters filters = new HistoryFilters(frame.query());
+        model.addAttribute("filters", filters);
         TimelineQuery query;
         try {
-            query = history.parseQuery(parameters);
+            query = history.parseQuery(filters.withDefaults());
         } catch (IllegalArgumentException e) {
             model.addAttribute("problem", e.getMessage() + ".");
             return "history/list";

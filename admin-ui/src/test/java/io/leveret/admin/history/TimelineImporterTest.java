@@ -6,14 +6,17 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.PageClient;
+import io.leveret.admin.security.SignedInUser;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.TimelineEntry.Author;
 import io.leveret.model.timeline.TimelineEntry.Result;
+import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelinePage;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +157,21 @@ class TimelineImporterTest extends AdminTest {
         assertThat(PageClient.loggedIn(port, "mgt").get("/history?topic=all").body())
                 .contains("delete policy old", "1,200 times between");
         assertThat(history.newest(1)).extracting(ChangeRow::what).containsExactly("delete policy old in /");
+    }
+
+    @Test
+    void theApiListsTrafficUnfoldedAndThenTheChangesThatItDisplaced() {
+        table.importEntries(List.of(policy("1", 1, "api", DONE)));
+        insert(1_200, "traffic", "publish to", "/");
+
+        assertThat(list(Map.of()).rows()).hasSize(201).allMatch(row -> row.repeats() == null);
+        assertThat(list(Map.of()).rows().get(200).entry().id()).isEqualTo("1");
+        assertThat(list(Map.of("kind", "queue")).rows()).hasSize(200);
+    }
+
+    private TimelineListing list(Map<String, String> parameters) {
+        SignedInUser ops = new SignedInUser("ops", List.of("administrator"), List.of("/"), "", null, false);
+        return history.listVisible(ops, history.parseQuery(parameters), false).page();
     }
 
     @Test

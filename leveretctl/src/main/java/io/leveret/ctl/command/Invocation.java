@@ -76,7 +76,7 @@ public record Invocation(
     }
 
     /** Whether the output is a human-readable table. The other formats contain only data. */
-    boolean isHumanReadable() {
+    public boolean isHumanReadable() {
         String formatter = formatter();
         return formatter.equals("table") || formatter.equals("pretty_table");
     }

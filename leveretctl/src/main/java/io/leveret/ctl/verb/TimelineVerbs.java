@@ -34,7 +34,7 @@ final class TimelineVerbs {
 
     /** The options that are parameters of a {@link TimelineQuery}, under the same name. */
     private static final List<Option> PARAMETERS = List.of(
-            Option.withValue("--last", "<count>", "How many entries to list; " + DEFAULT_COUNT + " by default"),
+            Option.withValue("--last", "<count>", "How many entries to list besides traffic; " + DEFAULT_COUNT + " by default"),
             Option.withValue("--kind", "<kind>", "Lists only one kind of object, such as policy, user or node"),
             Option.withValue("--name", "<name>", "Lists only the objects with this name"),
             Option.withValue("--vhost", "<vhost>", "Lists only one virtual host; all by default")
@@ -45,7 +45,7 @@ final class TimelineVerbs {
             Option.withValue(
                     "--topic",
                     "<topic>",
-                    "settings, operations, cluster, refused, traffic or all; all but traffic by default"),
+                    "settings, operations, cluster, refused, traffic, audit (all but traffic) or all"),
             Option.withValue("--since", "<time>", "An age such as 15m, 2h or 7d, or a time in UTC"),
             Option.withValue("--until", "<time>", "Like --since"),
             Option.withValue("--cursor", "<cursor>", "Continues an earlier listing, which prints this value"));
@@ -54,7 +54,7 @@ final class TimelineVerbs {
 
     static List<Verb> all() {
         List<Option> options = new ArrayList<>(PARAMETERS);
-        options.add(Option.flag("--no-fold", "Lists each repeat of an entry"));
+        options.add(Option.flag("--no-fold", "Lists each repeat in a table, as the other formats do"));
         return List.of(Verb.of(
                         "timeline",
                         Group.CLUSTER,
@@ -69,8 +69,8 @@ final class TimelineVerbs {
                 .map(Option::name)
                 .filter(call::has)
                 .forEach(name -> parameters.put(name, call.options().getOrDefault(name, "")));
-        if (call.has("no-fold")) {
-            parameters.put("fold", "false");
+        if (call.isHumanReadable() && !call.has("no-fold")) {
+            parameters.put("fold", "true");
         }
         TimelineQuery query;
         try {
@@ -83,7 +83,7 @@ final class TimelineVerbs {
         newestFirst.forEach(entry -> entries.insert(0, call.isJson() ? entry : withRepeatsAsText((ObjectNode) entry)));
         call.printInfo("Listing the timeline of the cluster ...");
         new Listing(call, COLUMNS).addAll(entries).printStream();
-        if (entries.size() == query.last() && call.isVerbose()) {
+        if (entries.size() >= query.last() && call.isVerbose()) {
             call.err()
                     .println("For older entries, add --cursor "
                             + entries.path(0).path("cursor").asString(""));
@@ -113,7 +113,7 @@ final class TimelineVerbs {
         entries.sort(Comparator.comparingLong(TimelineEntry::order)
                 .thenComparing(TimelineEntry::id)
                 .reversed());
-        return ControlClient.JSON.valueToTree(TimelineListing.of(entries.iterator(), query).rows().stream()
+        return ControlClient.JSON.valueToTree(TimelineListing.of(entries, query).rows().stream()
                 .map(row -> TimelineView.of(row, null, null))
                 .toList());
     }

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,42 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
     /** An entry, and those that are folded into it, if any. */
     public record Row(TimelineEntry entry, @Nullable Repeats repeats) {}
 
-    /** Lists the entries that the reader may see. Reads only as many as the page and its repeats need. */
-    public static TimelineListing of(Iterator<TimelineEntry> newestFirst, TimelineQuery query) {
+    public static TimelineListing of(List<TimelineEntry> newestFirst, TimelineQuery query) {
+        return of(anyQuery -> newestFirst.iterator(), query);
+    }
+
+    /**
+     * Lists entries, reading only as many as the page and its repeats need. A query without a topic gets the newest
+     * rows of all topics, followed by the audit rows that traffic has displaced from them.
+     *
+     * @param reader returns at least the entries that match a query, newest first
+     */
+    public static TimelineListing of(Function<TimelineQuery, Iterator<TimelineEntry>> reader, TimelineQuery query) {
+        if (!query.topic().isEmpty()) {
+            return read(reader, query);
+        }
+        TimelineListing all = read(reader, query.withTopic(TimelineQuery.ALL_TOPICS));
+        if (!all.hasMore() || all.rows().stream().noneMatch(row -> isTraffic(row.entry()))) {
+            return all;
+        }
+        TimelineListing audit = read(reader, query.withTopic(TimelineQuery.AUDIT_TOPICS));
+        List<Row> rows = new ArrayList<>(all.rows());
+        Set<String> ids = rows.stream().map(row -> row.entry().id()).collect(Collectors.toSet());
+        // The second read may find entries that are newer than the first.
+        long oldestOrder = rows.get(rows.size() - 1).entry().order();
+        audit.rows().stream()
+                .filter(row -> row.entry().order() <= oldestOrder
+                        && !ids.contains(row.entry().id()))
+                .forEach(rows::add);
+        return new TimelineListing(rows, audit.hasMore(), 0);
+    }
+
+    private static boolean isTraffic(TimelineEntry entry) {
+        return Topics.of(entry).equals(TimelineEntry.TRAFFIC);
+    }
+
+    private static TimelineListing read(Function<TimelineQuery, Iterator<TimelineEntry>> reader, TimelineQuery query) {
+        Iterator<TimelineEntry> newestFirst = reader.apply(query);
         Builder builder = new Builder(query);
         while (newestFirst.hasNext()) {
             TimelineEntry entry = newestFirst.next();
@@ -130,7 +166,7 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
             if (part == null) {
                 return;
             }
-            if (query.hidesTraffic() && Topics.of(part).equals(TimelineEntry.TRAFFIC)) {
+            if (query.hidesTraffic() && isTraffic(part)) {
                 hidden += isOnPage ? 1 : 0;
                 return;
             }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The filters and the page of a timeline listing, which the management UI, the HTTP API and the CLI share. An empty
  * string matches all. See docs/operating/timeline.md. Deterministic.
  *
- * @param topic a topic, {@link #ALL_TOPICS}, or empty for the default
+ * @param topic a topic, {@link #AUDIT_TOPICS}, {@link #ALL_TOPICS}, or empty (see {@link TimelineListing#of})
  * @param severity the lowest severity to list
  * @param cursor the {@link #cursorOf cursor} of the entry after which the page starts
  * @param last the maximum number of rows
@@ -36,6 +36,10 @@ public record TimelineQuery(
         String cursor,
         int last) {
     public static final String ALL_TOPICS = "all";
+
+    /** All topics except traffic. */
+    public static final String AUDIT_TOPICS = "audit";
+
     public static final int MAX_LAST = 1_000;
 
     private static final String DEFAULT_LAST = "200";
@@ -45,8 +49,8 @@ public record TimelineQuery(
 
     /** Parses query parameters, and ignores unknown ones. Throws a user-facing {@link IllegalArgumentException}. */
     public static TimelineQuery parse(Map<String, String> parameters, long nowMillis) {
-        List<String> topics =
-                Stream.concat(Topics.ALL.stream(), Stream.of(ALL_TOPICS)).toList();
+        List<String> topics = Stream.concat(Topics.ALL.stream(), Stream.of(AUDIT_TOPICS, ALL_TOPICS))
+                .toList();
         String severity = choice(
                 parameters,
                 "severity",
@@ -75,7 +79,7 @@ public record TimelineQuery(
                 text.toLowerCase(Locale.ROOT),
                 since,
                 until,
-                !choice(parameters, "fold", List.of("true", "false")).equals("false"),
+                choice(parameters, "fold", List.of("true", "false")).equals("true"),
                 cursor,
                 parseLast(last.isEmpty() ? DEFAULT_LAST : last));
     }
@@ -127,9 +131,13 @@ public record TimelineQuery(
         return entry.order() + "_" + entry.id();
     }
 
-    /** Whether the listing omits traffic, which it does unless a topic or an object is named. */
     public boolean hidesTraffic() {
-        return topic.isEmpty() && name.isEmpty();
+        return topic.equals(AUDIT_TOPICS);
+    }
+
+    TimelineQuery withTopic(String newTopic) {
+        return new TimelineQuery(
+                newTopic, severity, kind, vhost, name, user, text, sinceMillis, untilMillis, isFolded, cursor, last);
     }
 
     /** Returns the part of an entry that passes the filters, or null. A vhost selects its share of an event. */
@@ -138,7 +146,7 @@ public record TimelineQuery(
         TimelineEntry part = vhost.isEmpty() ? entry : entry.within(vhost::equals);
         boolean isMatch = entry.time() >= sinceMillis
                 && entry.time() <= untilMillis
-                && (topic.equals(ALL_TOPICS) || matches(topic, Topics.of(entry)))
+                && (topic.equals(ALL_TOPICS) || hidesTraffic() || matches(topic, Topics.of(entry)))
                 && matches(kind, entry.action().kind())
                 && matches(name, entry.action().name())
                 && matches(user, entry.author().user())

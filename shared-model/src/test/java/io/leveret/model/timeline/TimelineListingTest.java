@@ -49,6 +49,24 @@ class TimelineListingTest {
     }
 
     @Test
+    void aQueryOfRelease110GetsItsEntriesAndThenThoseThatTrafficDisplaced() {
+        request("save", "wages", DONE);
+        request("purge", "wages", DONE);
+        for (int i = 0; i < 250; i++) {
+            request("get messages from", "q" + i, DONE);
+        }
+        request("delete", "q0", DONE);
+
+        assertThat(describe(listPlain("kind=queue&last=2")))
+                .containsExactly("delete q0", "get messages from q249", "purge wages");
+        assertThat(describe(listPlain("last=1"))).containsExactly("delete q0");
+        assertThat(listPlain("last=1000").rows())
+                .extracting(TimelineListing.Row::entry)
+                .isEqualTo(newestFirst);
+        assertThat(listPlain("topic=all&last=2").rows()).hasSize(2);
+    }
+
+    @Test
     void fewDistantOrDifferentEntriesStaySeparate() {
         for (int i = 0; i < TimelineListing.MIN_REPEATS; i++) {
             now += TimelineListing.MAX_GAP_MILLIS;
@@ -137,12 +155,17 @@ class TimelineListingTest {
                 .withMessageStartingWith("'" + query.substring(0, query.indexOf('=')) + "' must");
     }
 
+    /** Lists with the defaults of the History page. */
     private TimelineListing list(String query) {
+        return listPlain("fold=true&topic=" + (query.contains("name=") ? "all&" : "audit&") + query);
+    }
+
+    private TimelineListing listPlain(String query) {
         Map<String, String> parameters = new HashMap<>();
         for (String pair : query.split("&", -1)) {
             parameters.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
-        return TimelineListing.of(newestFirst.iterator(), TimelineQuery.parse(parameters, now));
+        return TimelineListing.of(newestFirst, TimelineQuery.parse(parameters, now));
     }
 
     private static List<String> describe(TimelineListing page) {

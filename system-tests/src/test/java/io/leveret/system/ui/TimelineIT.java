@@ -164,8 +164,15 @@ class TimelineIT {
         assertThat(browser.get("/history"))
                 .contains("purge queue wages", "3 messages were dropped", "policy wages-cap", "Show traffic");
         assertThat(browser.get("/history?name=webhooks")).contains("250 times between");
-        assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("summary"))
-                .containsExactly("purge queue wages in /", "save policy wages-cap in /");
+        assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("verb"))
+                .containsExactly("publish to", "publish to", "purge", "save");
+        assertThat(cluster.get("/api/timeline?kind=exchange").findValuesAsString("verb"))
+                .filteredOn("publish to"::equals)
+                .hasSize(200);
+        assertThat(cluster.ctl(2, "timeline", "--formatter", "json").out().lines())
+                .anyMatch(line -> line.contains("purge queue wages"))
+                .filteredOn(line -> line.contains("publish to"))
+                .hasSizeGreaterThan(1);
         assertThat(cluster.ctl(2, "timeline", "--kind", "queue").out()).contains("purge queue wages");
     }
 
@@ -198,7 +205,7 @@ class TimelineIT {
 
     /** Those of this test, the newest first. */
     private List<JsonNode> entries() throws Exception {
-        return cluster.get("/api/timeline?last=1000&fold=false").values().stream()
+        return cluster.get("/api/timeline?last=1000").values().stream()
                 .takeWhile(each -> !earlier.contains(each.path("id").asString()))
                 .toList();
     }

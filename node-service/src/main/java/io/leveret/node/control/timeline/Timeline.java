@@ -183,7 +183,7 @@ public final class Timeline implements AutoCloseable {
     /** Lists the entries that the parameters of a {@link TimelineQuery} select. */
     public TimelineListing list(Map<String, String> parameters) {
         TimelineQuery query = TimelineQuery.parse(parameters, deps.clock().currentTimeMillis());
-        return TimelineListing.of(log.newestFirst().iterator(), query);
+        return TimelineListing.of(log.newestFirst(), query);
     }
 
     /** Queues a task. Drops it if the queue is full (a disk stall), since other nodes record the same events. */

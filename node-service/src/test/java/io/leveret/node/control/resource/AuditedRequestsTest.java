@@ -2,6 +2,7 @@ package io.leveret.node.control.resource;
 
 import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.control.http.Json;
@@ -67,8 +68,8 @@ class AuditedRequestsTest {
         publish(queue, 5);
         expect(200, node.get("/aliveness-test/%2F"));
 
-        assertThat(list("last=2", "reason")).containsExactly("1 message was dropped.", "3 messages were dropped.");
-        assertThat(list("last=2", "severity")).containsOnly("warning");
+        assertThat(list("topic=audit&last=2", "reason")).containsExactly("1 message was dropped.", "3 messages were dropped.");
+        assertThat(list("topic=audit&last=2", "severity")).containsOnly("warning");
         assertThat(node.get("/node/timeline").body())
                 .as("nodes of release 1.1.0 retain by the recorded topic")
                 .contains("\"topic\":\"traffic\"");
@@ -77,9 +78,10 @@ class AuditedRequestsTest {
     @Test
     void anUnknownCountIsNotZero() {
         ErrorLines.expect("is out of service on this node");
-        expect(201, node.ask("PUT", "/queues/%2F/broken", "{}"));
+        expect(201, node.ask("PUT", "/queues/%2F/broken", "{\"durable\":true}"));
         publish("broken", 1);
         node.breakQueue(QueueName.of("/", "broken"));
+        await().until(() -> node.get("/queues/%2F/broken").body().contains("\"state\":\"down\""));
         expect(204, node.ask("DELETE", "/queues/%2F/broken", ""));
 
         assertThat(list("last=1", "reason")).singleElement().asString().contains("unknown");
