@@ -1,9 +1,11 @@
 package io.leveret.admin.history;
 
+import io.leveret.model.timeline.Topics;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
@@ -11,12 +13,19 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Repository for history rows, which hold changes and cluster events. */
 interface ChangeRepository extends JpaRepository<Change, Long> {
-    /** Returns the rows that sort after the given one, newest first. An empty kind or name matches all. */
-    @NativeQuery("select * from change_made where listed_at <= :listedAt and (listed_at < :listedAt or id < :id)"
-            + " and (:kind = '' or kind = :kind) and (:name = '' or name = :name)"
-            + " and (topic is null or topic <> :omittedTopic)"
-            + " order by listed_at desc, id desc fetch first :count rows only")
-    List<Change> findOlder(Instant listedAt, long id, String kind, String name, String omittedTopic, int count);
+    /** Returns the rows that sort after the given one, newest first. */
+    @NativeQuery("select * from change_made where listed_at <= :listedAt and (listed_at < :listedAt or id < :id) and"
+            + RowFilter.SQL + " order by listed_at desc, id desc fetch first :count rows only")
+    List<Change> findOlder(Instant listedAt, long id, RowFilter filter, int count);
+
+    @NativeQuery("select * from change_made where topic is not distinct from :topic"
+            + " order by topic, listed_at desc fetch first :count rows only")
+    List<Change> findNewest(@Nullable String topic, int count);
+
+    /** Returns the kind, the vhost and the number of the traffic rows that are listed in a period. */
+    @NativeQuery("select kind, vhost, count(*) from change_made where topic = 'traffic'"
+            + " and listed_at >= :start and listed_at < :end and" + RowFilter.SQL + " group by kind, vhost")
+    List<Object[]> countTraffic(Instant start, Instant end, RowFilter filter);
 
     Optional<Change> findFirstByKindAndVhostAndNameAndVerbInAndOutcomeOrderByListedAtDescIdDesc(
             String kind, String vhost, String name, Collection<String> verbs, Change.Outcome outcome);
@@ -29,15 +38,19 @@ interface ChangeRepository extends JpaRepository<Change, Long> {
 
     List<Change> findByEntryIdIsNullAndMadeAtBetweenOrderById(Instant from, Instant to);
 
-    /**
-     * Reduces a topic to {@code kept} rows. Like a node, it first deletes the repeats of the most frequent actions. See
-     * {@link StatisticsRepository} for why this is native SQL.
-     */
+    /** Returns the ids of a topic's rows beyond {@code kept}, as {@link Topics#PROTECTED_REPEATS} ranks them. */
+    @NativeQuery("select id from (select id, listed_at, row_number() over"
+            + " (partition by verb, kind, user_name"
+            + " order by greatest(object_rank, :protectedRepeats), listed_at desc) as action_rank"
+            + " from (select id, listed_at, verb, kind, user_name, row_number() over"
+            + " (partition by verb, kind, user_name, vhost, name order by listed_at desc) as object_rank"
+            + " from change_made where topic = :topic) as by_object) as by_action"
+            + " order by greatest(action_rank, :protectedRepeats), listed_at desc offset :kept rows")
+    List<Long> findExcess(String topic, int kept, int protectedRepeats);
+
+    /** See {@link StatisticsRepository} for why this is native SQL. */
     @Modifying
     @Transactional
-    @NativeQuery("delete from change_made where id in (select id from (select id, listed_at, row_number() over"
-            + " (partition by verb, kind, vhost, name, user_name order by listed_at desc) as repeat_number"
-            + " from change_made where topic = :topic) as numbered"
-            + " order by greatest(repeat_number, :protectedRepeats), listed_at desc offset :kept rows)")
-    void prune(String topic, int kept, int protectedRepeats);
+    @NativeQuery("delete from change_made where id in (:ids)")
+    void deleteRows(List<Long> ids);
 }

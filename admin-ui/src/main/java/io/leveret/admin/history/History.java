@@ -2,16 +2,20 @@ package io.leveret.admin.history;
 
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.page.DeletionLog;
+import io.leveret.model.timeline.Severity;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelineQuery;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 
@@ -19,7 +23,18 @@ import org.springframework.stereotype.Component;
 @Component
 public class History implements DeletionLog {
     private static final int ROWS_PER_READ = 500;
-    private static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
+
+    /** The rows of each topic that {@link #newest} reads. */
+    private static final int RECENT_ROWS = 50;
+
+    /** The topics that {@link #newest} reads. The rows of release 1.0.0 have none. */
+    private static final List<@Nullable String> RECENT_TOPICS = Arrays.asList(
+            TimelineEntry.SETTINGS,
+            TimelineEntry.OPERATIONS,
+            TimelineEntry.CLUSTER,
+            TimelineEntry.REFUSED,
+            Change.LOCAL,
+            null);
 
     private final ChangeRepository changes;
     private final TimelineImporter importer;
@@ -38,12 +53,19 @@ public class History implements DeletionLog {
         }
     }
 
-    /** Returns the first rows of the default listing, without access filtering. */
+    /** Returns the latest rows except traffic, without access filtering. Only recent repeats are counted. */
     public List<ChangeRow> newest(int count) {
         boolean isCurrent = importer.catchUp();
         TimelineQuery query = parseQuery(
                 Map.of("topic", TimelineQuery.AUDIT_TOPICS, "fold", "true", "last", Integer.toString(count)));
-        return new Listing(TimelineListing.of(part -> read(part, false).iterator(), query), isCurrent).rows();
+        List<TimelineEntry> recent = RECENT_TOPICS.stream()
+                .flatMap(topic -> changes.findNewest(topic, RECENT_ROWS).stream())
+                .sorted(Comparator.comparing(Change::listedAt)
+                        .thenComparing(change -> Objects.requireNonNull(change.id()))
+                        .reversed())
+                .map(Change::toEntry)
+                .toList();
+        return new Listing(TimelineListing.of(recent, query), isCurrent).rows();
     }
 
     /** Throws a user-facing {@link IllegalArgumentException} for a bad parameter. */
@@ -51,30 +73,52 @@ public class History implements DeletionLog {
         return TimelineQuery.parse(parameters, clock.millis());
     }
 
-    /** Lists what the user may see. Counting the traffic that the query hides requires reading it. */
+    /** Lists what the user may see. */
     Listing listVisible(SignedInUser user, TimelineQuery query, boolean countsHiddenTraffic) {
         boolean isCurrent = importer.catchUp();
+        // The database cannot evaluate these two filters, so the listing has to count the traffic that matches them.
+        boolean readsHiddenTraffic =
+                countsHiddenTraffic && (!query.text().isEmpty() || query.severity() != Severity.INFO);
         TimelineListing page = TimelineListing.of(
-                part -> read(part, countsHiddenTraffic)
+                part -> read(part, part.hidesTraffic() && !readsHiddenTraffic)
                         .flatMap(entry -> TimelineAccessFilter.visiblePart(entry, user).stream())
                         .iterator(),
                 query);
-        return new Listing(page, isCurrent);
+        int unread = countsHiddenTraffic && query.hidesTraffic() && !readsHiddenTraffic
+                ? countTraffic(user, query, page)
+                : 0;
+        return new Listing(new TimelineListing(page.rows(), page.hasMore(), page.hiddenTraffic() + unread), isCurrent);
+    }
+
+    /** Counts the traffic that the user may see in the period of a page. */
+    private int countTraffic(SignedInUser user, TimelineQuery query, TimelineListing page) {
+        long start =
+                page.hasMore() ? page.rows().get(page.rows().size() - 1).entry().order() : 0;
+        return changes
+                .countTraffic(
+                        RowFilter.toInstant(start),
+                        RowFilter.toInstant(query.cursorOrder()),
+                        RowFilter.of(query, false))
+                .stream()
+                .filter(group -> TimelineAccessFilter.maySeeObject((String) group[0], (String) group[1], user))
+                .mapToInt(group -> ((Number) group[2]).intValue())
+                .sum();
     }
 
     /** Lazily reads the rows that may match the query, newest first. */
-    private Stream<TimelineEntry> read(TimelineQuery query, boolean needsHiddenTraffic) {
-        String omitted = query.hidesTraffic() && !needsHiddenTraffic ? TimelineEntry.TRAFFIC : "";
+    private Stream<TimelineEntry> read(TimelineQuery query, boolean omitsTraffic) {
+        RowFilter filter = RowFilter.of(query, omitsTraffic);
+        // Folding needs the rows before the cursor, to omit the repeats that an earlier page has listed.
+        Instant end = RowFilter.toInstant(query.isFolded() ? Long.MAX_VALUE : query.cursorOrder());
         return Stream.iterate(
-                        changes.findOlder(END_OF_TIME, 0, query.kind(), query.name(), omitted, ROWS_PER_READ),
+                        changes.findOlder(end.plusMillis(1), 0, filter, ROWS_PER_READ),
                         batch -> !batch.isEmpty(),
                         batch -> {
                             Change last = batch.get(batch.size() - 1);
                             long id = Objects.requireNonNull(last.id());
                             return batch.size() < ROWS_PER_READ
                                     ? List.of()
-                                    : changes.findOlder(
-                                            last.listedAt(), id, query.kind(), query.name(), omitted, ROWS_PER_READ);
+                                    : changes.findOlder(last.listedAt(), id, filter, ROWS_PER_READ);
                         })
                 .flatMap(List::stream)
                 .map(Change::toEntry);

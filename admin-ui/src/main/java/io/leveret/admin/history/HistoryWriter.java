@@ -23,6 +23,8 @@ import org.springframework.stereotype.Component;
 class HistoryWriter {
     static final int MAX_ROWS = 10_000;
 
+    private static final int ROWS_PER_DELETE = 500;
+
     /** Tolerated clock skew between this process and a node when matching a local row to a timeline entry. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
@@ -96,7 +98,15 @@ class HistoryWriter {
     synchronized void prune() {
         topicsToPrune.stream()
                 .filter(topic -> changes.countByTopic(topic) > MAX_ROWS)
-                .forEach(topic -> changes.prune(topic, MAX_ROWS, Topics.PROTECTED_REPEATS));
+                .forEach(topic -> prune(topic, MAX_ROWS));
         topicsToPrune.clear();
+    }
+
+    /** Selects before it deletes, because H2 would evaluate a subquery again for each deleted row. */
+    synchronized void prune(String topic, int kept) {
+        List<Long> ids = changes.findExcess(topic, kept, Topics.PROTECTED_REPEATS);
+        for (int i = 0; i < ids.size(); i += ROWS_PER_DELETE) {
+            changes.deleteRows(ids.subList(i, Math.min(ids.size(), i + ROWS_PER_DELETE)));
+        }
     }
 }

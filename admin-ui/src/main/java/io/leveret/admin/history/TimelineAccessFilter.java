@@ -30,10 +30,13 @@ final class TimelineAccessFilter {
         if (entry.topic().equals(TimelineEntry.CLUSTER)) {
             return user.has(Tag.MONITORING);
         }
-        String kind = entry.action().kind();
-        String vhost = entry.action().vhost();
-        return !vhost.isEmpty()
-                && user.maySee(vhost)
-                && (UNRESTRICTED_KINDS.contains(kind) || (kind.endsWith(" parameter") && user.has(Tag.POLICYMAKER)));
+        return maySeeObject(entry.action().kind(), entry.action().vhost(), user);
+    }
+
+    /** Whether the user may see the requests about an object. */
+    static boolean maySeeObject(String kind, String vhost, SignedInUser user) {
+        boolean isVisibleKind =
+                UNRESTRICTED_KINDS.contains(kind) || (kind.endsWith(" parameter") && user.has(Tag.POLICYMAKER));
+        return user.isAdministrator() || (isVisibleKind && !vhost.isEmpty() && user.maySee(vhost));
     }
 }

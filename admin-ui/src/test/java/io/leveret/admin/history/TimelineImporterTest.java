@@ -21,6 +21,8 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -111,7 +113,7 @@ class TimelineImporterTest extends AdminTest {
         table.importEntries(List.of(failover(List.of())));
         sql.update("""
                 insert into change_made (made_at, listed_at, topic, user_name, via, verb, kind, vhost, name, outcome)
-                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', x, 'DONE' from system_range(1, ?)""", HistoryWriter.MAX_ROWS);
+                select now(), dateadd(second, x, now()), 'settings', 'ops', '', 'delete', 'policy', '', x, 'DONE' from system_range(1, ?)""", HistoryWriter.MAX_ROWS);
         table.importEntries(List.of(policy("oldest", 1, "api", DONE)));
 
         table.prune();
@@ -129,6 +131,66 @@ class TimelineImporterTest extends AdminTest {
 
         assertThat(changes.count()).isEqualTo(HistoryWriter.MAX_ROWS);
         assertThat(changes.findByEntryId("oldest")).isPresent();
+    }
+
+    @Test
+    void aScriptOverManyObjectsDisplacesNoOtherUserOrVerb() {
+        insert(1, "operations", "purge", "/");
+        insert(1, "operations", "delete", "/");
+        sql.update("update change_made set user_name = 'ann' where verb = 'delete'");
+        insert(HistoryWriter.MAX_ROWS, "operations", "delete", "/");
+        sql.update("update change_made set name = id");
+
+        table.prune("operations", 100);
+
+        assertThat(sql.queryForList("select user_name || ' ' || verb from change_made", String.class))
+                .hasSize(100)
+                .contains("app purge", "ann delete");
+    }
+
+    @Test
+    void theOverviewReadsOnlyTheNewestRowsOfEachTopic() {
+        table.importEntries(List.of(policy("1", 1, "api", DONE)));
+        insert(2_000, "operations", "synchronise", "/");
+
+        assertThat(history.newest(6))
+                .extracting(row -> row.entry().action().verb() + row.repeats().replaceAll(" between.*", ""))
+                .containsExactly("synchronise50 times", "delete");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topic, settings",
+        "user, ops",
+        "vhost, /",
+        "until, 1970-01-01T00:00:00.001Z",
+        "cursor, 2_x",
+        "since, 9000-01-01"
+    })
+    void rowsThatAFilterExcludesAreNotLoaded(String parameter, String value) {
+        table.importEntries(List.of(policy("1", 1, "api", DONE)));
+        insert(1, "operations", "purge", "foreign");
+        // Loading this row would fail.
+        sql.update("update change_made set outcome = 'CORRUPT' where verb = 'purge'");
+
+        assertThat(list(Map.of(parameter, value)).rows()).hasSize(parameter.equals("since") ? 0 : 1);
+    }
+
+    @Test
+    void hiddenTrafficIsCountedOnItsPageWithoutLoadingIt() throws Exception {
+        table.importEntries(List.of(policy("1", 1, "api", DONE), policy("2", 2, "api", DONE)));
+        insert(1_200, "traffic", "publish to", "/");
+        insert(300, "traffic", "publish to", "foreign");
+        PageClient browser = PageClient.loggedIn(port, "guest");
+        assertThat(browser.get("/history?text=foreign").body()).contains("300 requests");
+        sql.update("update change_made set outcome = 'CORRUPT' where topic = 'traffic'");
+
+        assertThat(browser.get("/history?last=1").body()).contains("1,500 requests");
+        assertThat(browser.get("/history?cursor=2_2").body())
+                .contains("policy old")
+                .doesNotContain("Show traffic");
+        assertThat(browser.get("/history?vhost=foreign").body()).contains("300 requests");
+        assertThat(page("mgt")).contains("1,200 requests");
     }
 
     @Test

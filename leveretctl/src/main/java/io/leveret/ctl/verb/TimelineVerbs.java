@@ -34,7 +34,8 @@ final class TimelineVerbs {
 
     /** The options that are parameters of a {@link TimelineQuery}, under the same name. */
     private static final List<Option> PARAMETERS = List.of(
-            Option.withValue("--last", "<count>", "How many entries to list besides traffic; " + DEFAULT_COUNT + " by default"),
+            Option.withValue(
+                    "--last", "<count>", "How many entries to list besides traffic; " + DEFAULT_COUNT + " by default"),
             Option.withValue("--kind", "<kind>", "Lists only one kind of object, such as policy, user or node"),
             Option.withValue("--name", "<name>", "Lists only the objects with this name"),
             Option.withValue("--vhost", "<vhost>", "Lists only one virtual host; all by default")

@@ -35,6 +35,7 @@ public enum Severity {
                     .orElseThrow();
         }
         boolean isDestructive = DESTRUCTIVE_VERBS.contains(action.verb())
+                || Topics.isRemovingGet(entry)
                 || (action.verb().equals("delete") && KINDS_WITH_MESSAGES.contains(action.kind()));
         return isDestructive || !entry.result().outcome().equals(TimelineEntry.Result.DONE) ? WARNING : INFO;
     }

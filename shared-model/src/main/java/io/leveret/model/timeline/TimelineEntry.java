@@ -28,7 +28,7 @@ public record TimelineEntry(
     public static final String OPERATIONS = "operations";
     public static final String REFUSED = "refused";
 
-    /** The topic of publishes and gets by programs, and of requests that changed nothing. */
+    /** The topic of publishes and harmless gets by programs, and of requests that changed nothing. */
     public static final String TRAFFIC = "traffic";
 
     /** Request header with the entry id that the admin server has assigned to the requested change. */

@@ -90,7 +90,8 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
         if (!topic.equals(TimelineEntry.TRAFFIC) && !topic.equals(TimelineEntry.REFUSED)) {
             // Hashes keep the key small. An error is not folded into one that names other queues.
             key.add(action);
-            key.add(Objects.hashCode(result.reason()));
+            // The gets of a polling consumer repeat, although each removes another number of messages.
+            key.add(Topics.isRemovingGet(entry) ? 0 : Objects.hashCode(result.reason()));
             key.add(Objects.hashCode(result.before()));
             key.add(Objects.hashCode(result.after()));
             key.add(Severity.of(entry) == Severity.ERROR ? entry.queues().hashCode() : 0);
@@ -146,9 +147,7 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
         Builder(TimelineQuery query) {
             this.query = query;
             this.isPastCursor = query.cursor().isEmpty();
-            this.cursorOrder = isPastCursor
-                    ? 0
-                    : Long.parseLong(query.cursor().substring(0, query.cursor().indexOf('_')));
+            this.cursorOrder = query.cursorOrder();
         }
 
         private boolean isFull() {

@@ -131,6 +131,11 @@ public record TimelineQuery(
         return entry.order() + "_" + entry.id();
     }
 
+    /** Returns the sort key of the cursor's entry, or {@link Long#MAX_VALUE} for the first page. */
+    public long cursorOrder() {
+        return cursor.isEmpty() ? Long.MAX_VALUE : Long.parseLong(cursor.substring(0, cursor.indexOf('_')));
+    }
+
     public boolean hidesTraffic() {
         return topic.equals(AUDIT_TOPICS);
     }

@@ -15,12 +15,14 @@ public final class Topics {
             TimelineEntry.TRAFFIC);
 
     /**
-     * The entries of one action that a full topic treats like any others. It first drops those beyond this number, of
-     * the most frequent action, so that a flapping node or a script displaces only its own entries.
+     * The entries of one action (a user, verb and kind) that a full topic treats like any others. It first drops those
+     * beyond this number, of the most frequent action, so that a flapping node or a script displaces only its own
+     * entries. Within that action, the same rule applies to its objects.
      */
     public static final int PROTECTED_REPEATS = 20;
 
-    private static final Set<String> MESSAGE_VERBS = Set.of("publish to", "get messages from");
+    private static final String GET_VERB = "get messages from";
+    private static final Set<String> MESSAGE_VERBS = Set.of("publish to", GET_VERB);
 
     private Topics() {}
 
@@ -28,7 +30,8 @@ public final class Topics {
     public static String of(TimelineEntry entry) {
         Result result = entry.result();
         if (MESSAGE_VERBS.contains(entry.action().verb())
-                && !entry.author().via().equals(Author.PAGE)) {
+                && !entry.author().via().equals(Author.PAGE)
+                && !isRemovingGet(entry)) {
             return TimelineEntry.TRAFFIC;
         } else if (result.outcome().equals(Result.REFUSED) || result.outcome().equals(Result.UNAVAILABLE)) {
             return TimelineEntry.REFUSED;
@@ -37,5 +40,12 @@ public final class Topics {
                 && result.before().equals(result.after())
                 && !result.before().equals(Result.NOT_STORED);
         return isUnchanged && entry.topic().equals(TimelineEntry.OPERATIONS) ? TimelineEntry.TRAFFIC : entry.topic();
+    }
+
+    /** Whether the entry is a get that removed messages. Only such a get succeeds with a reason: their number. */
+    static boolean isRemovingGet(TimelineEntry entry) {
+        return entry.action().verb().equals(GET_VERB)
+                && entry.result().outcome().equals(Result.DONE)
+                && entry.result().reason() != null;
     }
 }

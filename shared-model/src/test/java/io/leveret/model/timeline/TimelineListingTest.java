@@ -67,6 +67,17 @@ class TimelineListingTest {
     }
 
     @Test
+    void getsThatRemoveMessagesAreListedAndFoldOnlyWithinTheirQueue() {
+        request("get messages from", "wages", new Result("done", "75 messages were removed.", null, null));
+        for (int i = 2; i < 12; i++) {
+            request("get messages from", "q", new Result("done", i + " messages were removed.", null, null));
+        }
+
+        assertThat(describe(list("severity=warning")))
+                .containsExactly("get messages from q x10", "get messages from wages");
+    }
+
+    @Test
     void fewDistantOrDifferentEntriesStaySeparate() {
         for (int i = 0; i < TimelineListing.MIN_REPEATS; i++) {
             now += TimelineListing.MAX_GAP_MILLIS;

@@ -166,7 +166,7 @@ class TimelineIT {
         assertThat(browser.get("/history?name=webhooks")).contains("250 times between");
         assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("verb"))
                 .containsExactly("publish to", "publish to", "purge", "save");
-        assertThat(cluster.get("/api/timeline?kind=exchange").findValuesAsString("verb"))
+        assertThat(cluster.get("/api/timeline?kind=queue").findValuesAsString("verb"))
                 .filteredOn("publish to"::equals)
                 .hasSize(200);
         assertThat(cluster.ctl(2, "timeline", "--formatter", "json").out().lines())

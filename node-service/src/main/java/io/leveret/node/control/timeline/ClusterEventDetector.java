@@ -293,18 +293,16 @@ final class ClusterEventDetector {
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
             // Report a merge only when no diverged replica is left: the old leader may be last and hold the messages.
-            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty() && checkMerged(before, replica)) {
-                effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
-                        .put(after.queue(), Effect.MERGED);
+            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
+                // Neither the merge of what a lost disk left, nor the replacement of a failed replica, is reported.
+                boolean isLossy = lossyMerges.remove(before.queue());
+                Replica earlier = Objects.requireNonNull(before.replica(replica.node()));
+                if (!isLossy && earlier.generation() == replica.generation()) {
+                    effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
+                            .put(after.queue(), Effect.MERGED);
+                }
             }
         }
-    }
-
-    /** Distinguishes a merge from the replacement of a failed replica, and from the merge of what a lost disk left. */
-    private boolean checkMerged(QueuePlacement before, Replica replica) {
-        boolean isLossy = lossyMerges.remove(before.queue());
-        return !isLossy
-                && Objects.requireNonNull(before.replica(replica.node())).generation() == replica.generation();
     }
 
     /**

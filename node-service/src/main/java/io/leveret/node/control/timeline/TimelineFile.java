@@ -2,6 +2,7 @@ package io.leveret.node.control.timeline;
 
 import io.leveret.model.Causes;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.Topics;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.ByteArrayOutputStream;
@@ -27,8 +28,8 @@ import tools.jackson.core.JacksonException;
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
-    /** File size that triggers a rewrite. It exceeds the five in-memory topics, so that rewrites are rare. */
-    static final int MAX_BYTES = 6 * TimelineLog.MAX_BYTES;
+    /** File size that triggers a rewrite: twice the topics in memory. Release 1.1.0 loads at most 24 MiB. */
+    static final int MAX_BYTES = 2 * Topics.ALL.size() * TimelineLog.MAX_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;
 

@@ -1,7 +1,6 @@
 package io.leveret.node.control.timeline;
 
 import io.leveret.model.timeline.TimelineEntry;
-import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.Topics;
 import io.leveret.node.control.http.Json;
 import java.util.ArrayList;
@@ -14,10 +13,12 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Holds a node's timeline entries in memory, up to {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic. A full
- * topic drops repeats first (see {@link Topics#PROTECTED_REPEATS}). Logs that receive the same entries converge, regardless of arrival order. Deterministic. Thread-safe.
+ * topic drops repeats first (see {@link Topics#PROTECTED_REPEATS}). Logs that receive the same entries converge,
+ * regardless of arrival order. Deterministic. Thread-safe.
  */
 final class TimelineLog {
     static final int MAX_ENTRIES = 2_000;
@@ -31,66 +32,80 @@ final class TimelineLog {
             .thenComparing(TimelineEntry::id)
             .thenComparing(entry -> entry.author().node());
 
+    private static final Comparator<StoredEntry> OLDEST_FIRST = Comparator.comparing(StoredEntry::entry, ORDER);
+
+    /** The keys of an entry's action, and of its object. */
+    private static final List<Function<TimelineEntry, String>> REPEAT_KEYS = List.of(
+            entry -> String.join(
+                    "\n",
+                    entry.action().verb(),
+                    entry.action().kind(),
+                    entry.author().user()),
+            entry -> entry.action().vhost() + "\n" + entry.action().name());
+
     /** @param sequence the entry's local sequence number, in order of arrival */
     private record StoredEntry(TimelineEntry entry, long sequence, int bytes) {}
 
     /** A page of entries. {@code last} is the sequence number to resume after, unchanged if the page is empty. */
     record Slice(List<TimelineEntry> entries, long last, boolean hasMore) {}
 
-    private record RepeatKey(Action action, String user) {
-        RepeatKey(TimelineEntry entry) {
-            this(entry.action(), entry.author().user());
-        }
-    }
+    /** Entries, subdivided by the first of some keys, and each subgroup by the next. */
+    private static final class Group {
+        private final List<Function<TimelineEntry, String>> keys;
+        private final Map<String, Group> subgroups = new HashMap<>();
 
-    private static final class Topic {
-        private static final Comparator<StoredEntry> OLDEST_FIRST = Comparator.comparing(StoredEntry::entry, ORDER);
+        /** The subgroups with more than {@link Topics#PROTECTED_REPEATS} entries. Sorted, so that nodes break ties alike. */
+        private final Map<String, Group> frequent = new TreeMap<>();
 
         final NavigableSet<StoredEntry> entries = new TreeSet<>(OLDEST_FIRST);
         long bytes;
 
-        private final Map<RepeatKey, NavigableSet<StoredEntry>> byAction = new HashMap<>();
-
-        /** The part of {@link #byAction} with more than {@link Topics#PROTECTED_REPEATS} entries. */
-        private final Map<RepeatKey, NavigableSet<StoredEntry>> frequent = new HashMap<>();
+        Group(List<Function<TimelineEntry, String>> keys) {
+            this.keys = keys;
+        }
 
         void add(StoredEntry stored) {
             entries.add(stored);
             bytes += stored.bytes();
-            RepeatKey key = new RepeatKey(stored.entry());
-            NavigableSet<StoredEntry> repeats = byAction.computeIfAbsent(key, newKey -> new TreeSet<>(OLDEST_FIRST));
-            repeats.add(stored);
-            if (repeats.size() > Topics.PROTECTED_REPEATS) {
-                frequent.put(key, repeats);
+            if (keys.isEmpty()) {
+                return;
+            }
+            String key = keys.get(0).apply(stored.entry());
+            Group subgroup = subgroups.computeIfAbsent(key, newKey -> new Group(keys.subList(1, keys.size())));
+            subgroup.add(stored);
+            if (subgroup.entries.size() > Topics.PROTECTED_REPEATS) {
+                frequent.put(key, subgroup);
             }
         }
 
         void remove(StoredEntry stored) {
             entries.remove(stored);
             bytes -= stored.bytes();
-            RepeatKey key = new RepeatKey(stored.entry());
-            NavigableSet<StoredEntry> repeats = Objects.requireNonNull(byAction.get(key));
-            repeats.remove(stored);
-            if (repeats.isEmpty()) {
-                byAction.remove(key);
-            } else if (repeats.size() <= Topics.PROTECTED_REPEATS) {
+            if (keys.isEmpty()) {
+                return;
+            }
+            String key = keys.get(0).apply(stored.entry());
+            Group subgroup = Objects.requireNonNull(subgroups.get(key));
+            subgroup.remove(stored);
+            if (subgroup.entries.isEmpty()) {
+                subgroups.remove(key);
+            } else if (subgroup.entries.size() <= Topics.PROTECTED_REPEATS) {
                 frequent.remove(key);
             }
         }
 
-        /** Returns the oldest entry of the most frequent action, or of the topic if no action is frequent. */
+        /** Returns the choice of the largest subgroup, or the oldest entry if no subgroup is frequent. */
         StoredEntry nextToDrop() {
             return frequent.values().stream()
-                    .max(Comparator.<NavigableSet<StoredEntry>>comparingInt(NavigableSet::size)
-                            .thenComparing(NavigableSet::first, OLDEST_FIRST.reversed()))
-                    .orElse(entries)
-                    .first();
+                    .max(Comparator.comparingInt(subgroup -> subgroup.entries.size()))
+                    .map(Group::nextToDrop)
+                    .orElseGet(entries::first);
         }
     }
 
     private final Map<String, StoredEntry> byId = new HashMap<>();
     private final NavigableMap<Long, StoredEntry> bySequence = new TreeMap<>();
-    private final Map<String, Topic> topics = new HashMap<>();
+    private final Map<String, Group> topics = new HashMap<>();
     private long lastSequence;
     private long lastOrder;
 
@@ -111,7 +126,7 @@ final class TimelineLog {
         }
         lastOrder = Math.max(lastOrder, entry.order());
         StoredEntry stored = new StoredEntry(entry, ++lastSequence, Json.toBytes(entry).length);
-        Topic topic = topic(entry);
+        Group topic = topic(entry);
         byId.put(entry.id(), stored);
         bySequence.put(stored.sequence(), stored);
         topic.add(stored);
@@ -120,8 +135,8 @@ final class TimelineLog {
         }
     }
 
-    private Topic topic(TimelineEntry entry) {
-        return topics.computeIfAbsent(Topics.of(entry), name -> new Topic());
+    private Group topic(TimelineEntry entry) {
+        return topics.computeIfAbsent(Topics.of(entry), name -> new Group(REPEAT_KEYS));
     }
 
     private void remove(StoredEntry stored) {

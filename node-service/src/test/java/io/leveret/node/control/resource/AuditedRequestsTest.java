@@ -8,7 +8,10 @@ import io.leveret.model.QueueName;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,11 +71,50 @@ class AuditedRequestsTest {
         publish(queue, 5);
         expect(200, node.get("/aliveness-test/%2F"));
 
-        assertThat(list("topic=audit&last=2", "reason")).containsExactly("1 message was dropped.", "3 messages were dropped.");
+        assertThat(list("topic=audit&last=2", "reason"))
+                .containsExactly("1 message was dropped.", "3 messages were dropped.");
         assertThat(list("topic=audit&last=2", "severity")).containsOnly("warning");
         assertThat(node.get("/node/timeline").body())
                 .as("nodes of release 1.1.0 retain by the recorded topic")
                 .contains("\"topic\":\"traffic\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ack_requeue_false,    2, operations, warning, 2 messages were removed.",
+        "reject_requeue_false, 1, operations, warning, 1 message was removed.",
+        "ack_requeue_false,    0, traffic,    info,    ''",
+        "ack_requeue_true,     2, traffic,    info,    ''"
+    })
+    void aGetIsAnAuditEntryIfItRemovesMessages(String mode, int count, String topic, String severity, String reason) {
+        String queue = mode + count;
+        expect(201, node.ask("PUT", "/queues/%2F/" + queue, "{}"));
+        publish(queue, count);
+        String get = "{\"count\":5,\"encoding\":\"auto\",\"ackmode\":\"" + mode + "\"}";
+        expect(200, node.ask("POST", "/queues/%2F/" + queue + "/get", get));
+
+        assertThat(list("topic=all&last=1", "topic")).containsExactly(topic);
+        assertThat(list("topic=all&last=1", "severity")).containsExactly(severity);
+        assertThat(list("topic=all&last=1", "reason")).containsExactly(reason);
+    }
+
+    @Test
+    void replacingTheHashOfTheEmptyPasswordIsAChange() throws Exception {
+        byte[] salt = new byte[4];
+        byte[] hash = ByteBuffer.allocate(36)
+                .put(salt)
+                .put(MessageDigest.getInstance("SHA-256").digest(salt))
+                .array();
+        String user = "{\"password_hash\":\"%s\",\"tags\":[]}";
+        expect(
+                201,
+                node.ask("PUT", "/users/cy", user.formatted(Base64.getEncoder().encodeToString(hash))));
+        hash[0]++;
+        expect(
+                204,
+                node.ask("PUT", "/users/cy", user.formatted(Base64.getEncoder().encodeToString(hash))));
+
+        assertThat(list("last=1", "reason")).containsExactly("The password was set or cleared.");
     }
 
     @Test

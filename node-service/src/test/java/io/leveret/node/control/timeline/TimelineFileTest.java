@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineText;
+import io.leveret.model.timeline.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,13 +64,18 @@ class TimelineFileTest {
     @Test
     void theFileIsBounded() throws IOException {
         TimelineFile file = new TimelineFile(path(), log);
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < 220; i++) {
             log.add(Entries.of("e" + i, i, TimelineEntry.SETTINGS, "x".repeat(100_000)));
             file.save();
             assertThat(Files.size(path())).isLessThan(TimelineFile.MAX_BYTES + 101_000L);
         }
 
         assertThat(stored()).isEqualTo(log.newestFirst());
+    }
+
+    @Test
+    void fullTopicsLeaveRoomToAppendAndRelease110CanLoadTheFile() {
+        assertThat(TimelineFile.MAX_BYTES).isBetween(2 * Topics.ALL.size() * TimelineLog.MAX_BYTES, 23 << 20);
     }
 
     private Path path() {

@@ -73,13 +73,39 @@ class TimelineLogTest {
                 .isEqualTo(other.newestFirst());
     }
 
+    @Test
+    void aScriptOverManyObjectsDisplacesNoOtherUserVerbOrRareObjectInWhateverOrder() {
+        List<TimelineEntry> others = List.of(
+                request(0, "purge", "wages", "done"),
+                request(1, "delete", "wages", "done", "ann"),
+                request(2, "save", "wages", "done"));
+        List<TimelineEntry> entries = new ArrayList<>(others);
+        for (int i = 2; i <= 2 * TimelineLog.MAX_ENTRIES; i++) {
+            entries.add(request(2 * i, "delete", "q" + i, "done"));
+            entries.add(request(2 * i + 1, "save", "q", "done"));
+        }
+        entries.forEach(log::add);
+        TimelineLog other = new TimelineLog();
+        Collections.shuffle(entries, new Random(1));
+        entries.forEach(other::add);
+
+        assertThat(log.newestFirst())
+                .hasSize(TimelineLog.MAX_ENTRIES)
+                .containsAll(others)
+                .isEqualTo(other.newestFirst());
+    }
+
     private static TimelineEntry request(long order, String verb, String queue, String outcome) {
+        return request(order, verb, queue, outcome, "ops");
+    }
+
+    private static TimelineEntry request(long order, String verb, String queue, String outcome, String user) {
         return new TimelineEntry(
                 "e" + order,
                 order,
                 order,
                 TimelineEntry.OPERATIONS,
-                new TimelineEntry.Author("ops", "api", "a"),
+                new TimelineEntry.Author(user, "api", "a"),
                 new TimelineEntry.Action(verb, "queue", "/", queue),
                 new TimelineEntry.Result(outcome, null, null, null),
                 List.of());

@@ -115,10 +115,10 @@ public final class UserResource {
                 body,
                 algorithm,
                 resources.context().randomness());
-        boolean isUnchanged = hasPasswordAndTags(
-                resources.store().image().user(user.name()),
-                body.path("password").asString(""),
-                user.tags());
+        String password =
+                body.path("password").isString() ? body.path("password").stringValue() : "";
+        boolean isUnchanged = !password.isEmpty()
+                && hasPasswordAndTags(resources.store().image().user(user.name()), password, user.tags());
         return resources
                 .submitAndRespond(request, new DefinitionChange.PutUser(user))
                 .asNoOpIf(isUnchanged);

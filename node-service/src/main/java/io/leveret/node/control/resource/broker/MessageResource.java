@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -174,10 +175,17 @@ public final class MessageResource {
             fetcher.setTraceListener(
                     (message, isRedelivered) -> firehose.traceDelivery(trace, message, queue.value(), isRedelivered));
         }
-        List<MessageFetcher.Fetched> fetched =
-                Await.result(fetcher.fetch(options.count(), settlement(String.valueOf(options.ackMode()))));
-        return HandlerResponse.ok(
+        Settlement settlement = settlement(String.valueOf(options.ackMode()));
+        List<MessageFetcher.Fetched> fetched = Await.result(fetcher.fetch(options.count(), settlement));
+        HandlerResponse response = HandlerResponse.ok(
                 fetched.stream().map(entry -> view(entry, options)).toList());
+        if (settlement == Settlement.REQUEUE || fetched.isEmpty()) {
+            return response;
+        }
+        return response.withAuditNote(String.format(
+                Locale.ROOT,
+                fetched.size() == 1 ? "%,d message was removed." : "%,d messages were removed.",
+                fetched.size()));
     }
 
     /**
