@@ -36,10 +36,7 @@ public final class Topics {
         } else if (result.outcome().equals(Result.REFUSED) || result.outcome().equals(Result.UNAVAILABLE)) {
             return TimelineEntry.REFUSED;
         }
-        boolean isUnchanged = result.before() != null
-                && result.before().equals(result.after())
-                && !result.before().equals(Result.NOT_STORED);
-        return isUnchanged && entry.topic().equals(TimelineEntry.OPERATIONS) ? TimelineEntry.TRAFFIC : entry.topic();
+        return entry.topic();
     }
 
     /** Whether the entry is a get that removed messages. Only such a get succeeds with a reason: their number. */

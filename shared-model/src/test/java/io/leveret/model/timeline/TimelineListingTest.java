@@ -15,12 +15,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The entries have the topics of release 1.1.0, and follow each other by a second. */
+/** Most entries have the topics of release 1.1.0, and follow each other by a second. */
 class TimelineListingTest {
     private static final Result DONE = new Result("done", null, null, null);
+    private static final Result NO_OP = new Result("done", null, "{}", "{}");
 
     private final List<TimelineEntry> newestFirst = new ArrayList<>();
     private long now;
+
+    @Test
+    void aNoOpThatRelease110ListedStaysOnThePage() {
+        request("save", "wages", NO_OP);
+
+        assertThat(describe(list("last=4"))).containsExactly("save wages");
+    }
 
     @Test
     void noFloodDisplacesAChangeFromTheFirstPage() {
@@ -28,7 +36,7 @@ class TimelineListingTest {
         for (int i = 0; i < 250; i++) {
             request("publish to", "q" + i, DONE);
             request("get messages from", "q" + i, new Result("refused", "no queue", null, null));
-            request("save", "q" + i, new Result("done", null, "{}", "{}"));
+            add("traffic", new Author("ops", "api", "a"), new Action("save", "queue", "/", "q" + i), NO_OP, List.of());
             request("delete", "q" + i, new Result("refused", "no queue q" + i, null, null));
             event("eviction", new QueueSet("evicted", "/", i + 1, List.of()));
             event("sync", new QueueSet("synchronised", "/", i + 1, List.of()));
