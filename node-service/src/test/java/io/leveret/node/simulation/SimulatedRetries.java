@@ -77,7 +77,8 @@ final class SimulatedRetries {
                 plain.isAtLeastOnce(),
                 deliveryLimit,
                 plain.isDelayQueue(),
-                retry);
+                retry,
+                plain.diagnosisPeriodMillis());
     }
 
     /** Consumers fail often. */

@@ -50,36 +50,6 @@ public record QueueSettings(
 
     public static final int MAX_PRIORITY = 255;
 
-    /** Creates settings with the default diagnosis period. */
-    public QueueSettings(
-            long maxLength,
-            long maxLengthBytes,
-            Overflow overflow,
-            boolean isSingleActive,
-            int maxPriority,
-            long messageTtlMillis,
-            long expiresMillis,
-            boolean hasDeadLetterExchange,
-            boolean isAtLeastOnce,
-            long deliveryLimit,
-            boolean isDelayQueue,
-            @Nullable DelayedRetry retry) {
-        this(
-                maxLength,
-                maxLengthBytes,
-                overflow,
-                isSingleActive,
-                maxPriority,
-                messageTtlMillis,
-                expiresMillis,
-                hasDeadLetterExchange,
-                isAtLeastOnce,
-                deliveryLimit,
-                isDelayQueue,
-                retry,
-                DEFAULT_DIAGNOSIS_PERIOD_MILLIS);
-    }
-
     /** What happens to publishes when the queue is full. */
     public enum Overflow {
         DROP_HEAD,

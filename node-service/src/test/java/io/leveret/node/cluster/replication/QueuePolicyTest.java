@@ -55,7 +55,19 @@ class QueuePolicyTest {
         QueuePolicy policy = of(Map.of(), ALL, null);
         assertThat(policy.queue())
                 .isEqualTo(new QueueSettings(
-                        10, 1_000, Overflow.REJECT_PUBLISH, false, 0, 5_000, 7_000, true, true, -1, false, null));
+                        10,
+                        1_000,
+                        Overflow.REJECT_PUBLISH,
+                        false,
+                        0,
+                        5_000,
+                        7_000,
+                        true,
+                        true,
+                        -1,
+                        false,
+                        null,
+                        QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
         assertThat(policy.isLazy()).isTrue();
         QueuePolicy without = of(Map.of(), null, null);
         assertThat(without.queue()).isEqualTo(QueueSettings.NONE);

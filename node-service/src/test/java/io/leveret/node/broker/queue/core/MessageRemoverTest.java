@@ -293,7 +293,8 @@ class MessageRemoverTest {
                         false,
                         QueueSettings.NOT_COUNTED,
                         false,
-                        null));
+                        null,
+                        QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
     }
 
     private static String numbered(String prefix, int number) {
