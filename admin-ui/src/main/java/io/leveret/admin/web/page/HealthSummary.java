@@ -2,6 +2,7 @@ package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.Verdict;
 import java.util.ArrayList;
@@ -14,13 +15,16 @@ public record HealthSummary(Pill pill, String link) {
      * Summarises the nodes and the queues.
      *
      * @param verdicts the number of queues per safety rating
-     * @param diagnosed the number of queues that have a diagnosis
      */
-    static HealthSummary of(ClusterState cluster, Map<Verdict, Long> verdicts, long diagnosed) {
+    static HealthSummary of(ClusterState cluster, Map<Verdict, Long> verdicts, DiagnosisList diagnoses) {
+        long diagnosed = diagnoses.total();
         Pill safety = Verdicts.summary(cluster, verdicts);
         List<String> findings = new ArrayList<>();
         if (diagnosed > 0) {
             findings.add(Formats.count(diagnosed, "queue") + (diagnosed == 1 ? " needs" : " need") + " attention");
+        }
+        if (!DiagnosisCache.describeGap(diagnoses, cluster).isEmpty()) {
+            findings.add("diagnoses incomplete");
         }
         List<NodeView> drained = cluster.nodes().stream()
                 .filter(node -> node.isRunning() && Boolean.TRUE.equals(node.isDrained()))

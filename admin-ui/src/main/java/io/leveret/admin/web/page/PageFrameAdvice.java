@@ -90,11 +90,11 @@ class PageFrameAdvice implements ClusterCache {
     private PageFrame.StatusBar bar(SignedInUser user) {
         Health health = health();
         List<String> vhosts = health.vhosts().stream().filter(user::maySee).toList();
-        long diagnosed = diagnoses.of(vhosts, health.nodes()).total();
         return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
-                HealthSummary.of(health.nodes(), visibleVerdicts(health.nodes(), user), diagnosed),
+                HealthSummary.of(
+                        health.nodes(), visibleVerdicts(health.nodes(), user), diagnoses.of(vhosts, health.nodes())),
                 PassiveNotice.of(health.replicated(), health.vhosts(), user::maySee),
                 AlarmBanners.of(health.nodes()).stream()
                         .map(AlarmBanners.Banner::title)

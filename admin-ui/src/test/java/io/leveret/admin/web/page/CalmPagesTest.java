@@ -111,6 +111,7 @@ class CalmPagesTest extends AdminTest {
                 .allMatch(page -> page.contains("No diagnoses from rabbit1, rabbit2, rabbit3"));
         NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(500, "internal", "failed"));
         assertThat(page("/")).contains("No diagnoses from rabbit1, rabbit2, rabbit3");
+        assertThat(page("/exchanges")).contains("diagnoses incomplete");
     }
 
     @Test
