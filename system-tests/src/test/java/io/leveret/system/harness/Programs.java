@@ -51,6 +51,10 @@ public final class Programs {
                 assertThat(hasArchive ? directory.resolve(module + ".stamp") : jar)
                         .as(output)
                         .exists();
+                if (hasArchive && !isAdmin) {
+                    // Otherwise the first command writes the CLI's archive, which a test's timeout does not allow for.
+                    run(checkout.resolve("bin/leveretctl").toString(), "--prepare");
+                }
                 Files.writeString(done, output);
             }
         }
