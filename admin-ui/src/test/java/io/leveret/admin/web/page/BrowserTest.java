@@ -2,90 +2,28 @@ package io.leveret.admin.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
-import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
-import org.openqa.selenium.interactions.Actions;
-import org.openqa.selenium.logging.LogEntry;
-import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.support.ui.ExpectedConditions;
 import org.openqa.selenium.support.ui.Select;
-import org.openqa.selenium.support.ui.WebDriverWait;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Tests the pages in a real browser. The screenshots are in target/screenshots. */
-class BrowserTest extends AdminTest {
-    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
-    private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
-    private static final Path SCREENSHOTS = Path.of("target/screenshots");
-    private static final Dimension WIDE = new Dimension(1400, 1000);
-    private static final Dimension NARROW = new Dimension(390, 900);
-
+/** Tests the pages in a real browser. */
+class BrowserTest extends BrowserFixture {
     private static final String TRANSPARENT = "rgba(0, 0, 0, 0)";
-
-    private static ChromeDriver browser;
-
-    @BeforeAll
-    static void open() throws IOException {
-        assertThat(List.of(CHROMIUM, DRIVER))
-                .as("Chromium and its driver: run .ci/install")
-                .allMatch(Files::isExecutable);
-        Files.createDirectories(SCREENSHOTS);
-        ChromeOptions options = new ChromeOptions();
-        options.setBinary(CHROMIUM.toString());
-        options.addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu");
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(DRIVER.toFile())
-                        .build(),
-                options);
-    }
-
-    @AfterAll
-    static void quit() {
-        if (browser != null) {
-            browser.quit();
-        }
-    }
-
-    @BeforeEach
-    void logIn() {
-        browser.manage().window().setSize(WIDE);
-        browser.manage().deleteAllCookies();
-        browser.get(url("/login"));
-        browser.findElement(By.id("u")).sendKeys("guest");
-        browser.findElement(By.id("p")).sendKeys("pw");
-        picture("login");
-        browser.findElement(By.cssSelector("button.go")).click();
-        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("nav.tabs")));
-    }
 
     @Test
     void aPolicyIsAddedWithOneClickAPreviewAndAConfirmation() {
@@ -226,7 +164,7 @@ class BrowserTest extends AdminTest {
         for (String page : List.of(
                 "/queues", "/connections", "/channels", "/exchanges", "/cluster", "/", "/queues/%2F/orders.new")) {
             browser.get(url(page));
-            // The recent changes are those of other tests. A script reads everything before a refresh can replace it.
+            // The recent changes are those of other tests.
             assertThat((List<?>) browser.executeScript("""
                     return [...document.querySelectorAll(':is(.pill, .copy, .tag):not([aria-labelledby=ev-h] *)')]
                         .map(label => getComputedStyle(label).backgroundColor)"""))
@@ -244,7 +182,7 @@ class BrowserTest extends AdminTest {
     @Test
     void aPhoneShowsTheClusterLabelsTheSelectsAndSorts() {
         onAPhone(() -> {
-            browser.get(url("/queues?every=0&frame=1"));
+            browser.get(url("/queues"));
             assertThat(browser.findElement(By.id("cluster-name")).getText()).isEqualTo("shop-eu");
             assertThat(browser.findElements(By.cssSelector(".bar label > span")))
                     .extracting(WebElement::getText)
@@ -255,32 +193,6 @@ class BrowserTest extends AdminTest {
                     .extracting(WebElement::getText)
                     .containsExactly("orders.new", "orders.old", "plain");
         });
-    }
-
-    /** Emulates a phone, because a window cannot be as narrow. */
-    private static void onAPhone(Runnable steps) {
-        browser.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", 390, "height", 760, "deviceScaleFactor", 1, "mobile", true));
-        try {
-            steps.run();
-        } finally {
-            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
-        }
-    }
-
-    private static void unfold(String title) {
-        browser.findElement(By.xpath("//summary[.='" + title + "']")).click();
-    }
-
-    /** Runs axe-core on the open page, and returns the broken rules with their elements. */
-    private static Object accessibilityViolations() throws IOException {
-        try (InputStream axe = BrowserTest.class.getResourceAsStream("/axe.min.js")) {
-            browser.executeScript(new String(Objects.requireNonNull(axe).readAllBytes(), StandardCharsets.UTF_8));
-        }
-        return browser.executeAsyncScript("""
-                axe.run().then(result => arguments[0](result.violations
-                    .map(rule => rule.id + ': ' + rule.nodes.map(node => node.target).join(', ')).join('; ')))""");
     }
 
     @Test
@@ -295,27 +207,6 @@ class BrowserTest extends AdminTest {
 
     private static String background(String selector) {
         return browser.findElement(By.cssSelector(selector)).getCssValue("background-color");
-    }
-
-    private static WebElement focused() {
-        return browser.switchTo().activeElement();
-    }
-
-    private static void awaitFocus(String id) {
-        await().until(any -> id.equals(browser.executeScript("return document.activeElement.id")));
-    }
-
-    private static void type(CharSequence... keys) {
-        new Actions(browser).sendKeys(keys).perform();
-    }
-
-    /** Presses Tab until the button has the focus, and counts the presses. */
-    private static int tabsTo(String button) {
-        int presses = 0;
-        for (; presses < 100 && !focused().getText().equals(button); presses++) {
-            type(Keys.TAB);
-        }
-        return presses;
     }
 
     @Test
@@ -400,6 +291,7 @@ class BrowserTest extends AdminTest {
 
     @Test
     void anOpenPageSaysWhenNoNodeAnswers() {
+        browser.get(url("/?frame=1&every=5"));
         NODE.on("GET /users/guest/rights", request -> FakeNode.refused(503, "unavailable", "stopped"));
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector(".stale #health.bad")));
         assertThat(browser.findElement(By.id("health")).getText()).contains("out of date");
@@ -407,8 +299,8 @@ class BrowserTest extends AdminTest {
 
     @Test
     void aRefreshReplacesTheRowsAroundTheFocusAndKeepsIt() {
-        browser.get(url("/queues"));
-        browser.executeScript("arguments[0].focus()", browser.findElement(By.linkText("plain")));
+        browser.get(url("/queues?frame=1&every=5"));
+        browser.executeScript("[...document.links].find(link => link.textContent === 'plain').focus()");
         NODE.shows("/queues", Samples.queues().subList(1, 3));
         await().until(ExpectedConditions.numberOfElementsToBe(By.linkText("orders.new"), 0));
         assertThat(browser.executeScript("return document.activeElement.textContent"))
@@ -481,8 +373,7 @@ class BrowserTest extends AdminTest {
 
     @Test
     void linksOfRabbitMqLeadToTheirPagesAlsoThroughTheLogin() {
-        browser.manage().deleteAllCookies();
-        browser.get("about:blank");
+        clearSession();
         browser.get(url("/#/queues/%2F/plain"));
         browser.findElement(By.id("u")).sendKeys("guest");
         browser.findElement(By.id("p")).sendKeys("pw\n");
@@ -546,39 +437,5 @@ class BrowserTest extends AdminTest {
             picture("narrow-" + (page.isEmpty() ? "overview" : page.replaceAll("[^a-z]+", "-")));
         }
         complainsOfNothing();
-    }
-
-    /** Checks that there are no script errors, and that the content security policy blocked nothing. */
-    private static void complainsOfNothing() {
-        assertThat(browser.manage().logs().get(LogType.BROWSER).getAll())
-                .extracting(LogEntry::getMessage)
-                .noneMatch(message -> message.contains("Content Security Policy") || message.contains("Uncaught"));
-    }
-
-    private static WebElement button(String text) {
-        return browser.findElement(By.xpath("//button[normalize-space()='" + text + "']"));
-    }
-
-    private static WebDriverWait await() {
-        return new WebDriverWait(browser, Duration.ofSeconds(40));
-    }
-
-    private String url(String path) {
-        return "http://127.0.0.1:" + port + path;
-    }
-
-    private static void picture(String name) {
-        Object height = browser.executeScript("return document.documentElement.scrollHeight");
-        Dimension size = browser.manage().window().getSize();
-        browser.manage()
-                .window()
-                .setSize(new Dimension(size.width, Math.min(((Number) height).intValue() + 150, 4000)));
-        try {
-            Files.write(SCREENSHOTS.resolve(name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
-        } catch (IOException failure) {
-            throw new java.io.UncheckedIOException(failure);
-        } finally {
-            browser.manage().window().setSize(size);
-        }
     }
 }
