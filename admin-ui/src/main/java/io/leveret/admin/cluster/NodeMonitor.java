@@ -4,6 +4,8 @@ import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +17,15 @@ import org.springframework.stereotype.Component;
 
 /**
  * Polls the state of the nodes, even while no page is open, and records when each one went down. The cluster metadata
- * lacks that time, and cannot be updated without a majority. Thread-safe. Holds one entry per node.
+ * lacks that time, and cannot be updated without a majority. Thread-safe. Holds one entry per node, and
+ * the last {@link #MAX_FAILURES} failures.
  */
 @Component
 @Lazy(false)
 public class NodeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
     private static final long POLL_INTERVAL_MILLIS = 5_000;
+    private static final int MAX_FAILURES = 16;
     private static final ControlPath NODES = ControlPath.of("nodes");
 
     /** If successful polls are further apart than this, the start of an outage is treated as unknown. */
@@ -29,12 +33,21 @@ public class NodeMonitor {
 
     private final NodeClient client;
     private final Clock clock;
+    private final Deque<Failure> failures = new ArrayDeque<>();
     private ClusterState lastState = new ClusterState(List.of(), Map.of());
     private Instant lastRead = Instant.EPOCH;
 
     NodeMonitor(NodeClient client, Clock clock) {
         this.client = client;
         this.clock = clock;
+    }
+
+    /** A node that this admin saw go down, for any reason. */
+    public record Failure(String node, Instant noticedAt) {}
+
+    /** Returns the latest failures, oldest first, including those of nodes that have returned. */
+    public synchronized List<Failure> recentFailures() {
+        return List.copyOf(failures);
     }
 
     /** Fetches the current state of all nodes. */
@@ -65,10 +78,16 @@ public class NodeMonitor {
         for (NodeView node : nodes) {
             if (!node.isRunning()) {
                 ClusterState.Outage previous = lastState.outage(node.name());
+                if (previous == null && leaderCounts.containsKey(node.name())) {
+                    failures.addLast(new Failure(node.name(), now));
+                }
                 outages.put(
                         node.name(),
                         previous != null ? previous : new ClusterState.Outage(now, leaderCounts.get(node.name())));
             }
+        }
+        while (failures.size() > MAX_FAILURES) {
+            failures.removeFirst();
         }
         lastState = new ClusterState(nodes, outages);
         lastRead = now;

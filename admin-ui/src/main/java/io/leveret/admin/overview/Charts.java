@@ -1,8 +1,8 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.history.StatisticsSample.Sample;
 import io.leveret.admin.history.StatisticsSampler;
 import io.leveret.admin.web.chart.Chart;
@@ -40,10 +40,12 @@ class Charts {
 
     private final StatisticsSampler sampler;
     private final BrokerQueries queries;
+    private final NodeMonitor nodeMonitor;
 
-    Charts(StatisticsSampler sampler, BrokerQueries queries) {
+    Charts(StatisticsSampler sampler, BrokerQueries queries, NodeMonitor nodeMonitor) {
         this.sampler = sampler;
         this.queries = queries;
+        this.nodeMonitor = nodeMonitor;
     }
 
     /** Returns the time spans available to the current user. */
@@ -62,7 +64,10 @@ class Charts {
                         past.stream().filter(sample -> sample.takenAt().isBefore(frame.now())),
                         Stream.of(toSample(frame.now(), current)))
                 .toList();
-        List<Chart.Event> events = nodeFailures(frame.cluster());
+        List<Chart.Event> events = nodeMonitor.recentFailures().stream()
+                .map(failure ->
+                        new Chart.Event(frame.cluster().shortName(failure.node()) + " down", failure.noticedAt()))
+                .toList();
         List<Instant> instants = samples.stream().map(Sample::takenAt).toList();
         return List.of(
                 Chart.of(
@@ -83,18 +88,6 @@ class Charts {
                                 series("Deliver", samples, Sample::delivered, "/s"),
                                 series("Ack", samples, Sample::acked, "/s")),
                         events));
-    }
-
-    /** Returns an event for each node that this admin saw go down, and that has not returned. */
-    private static List<Chart.Event> nodeFailures(ClusterState cluster) {
-        List<Chart.Event> events = new ArrayList<>();
-        for (String node : cluster.down()) {
-            ClusterState.Outage outage = cluster.outage(node);
-            if (outage != null && outage.leaderCount() != null) {
-                events.add(new Chart.Event(cluster.shortName(node) + " down", outage.noticedAt()));
-            }
-        }
-        return events;
     }
 
     private static Sample toSample(Instant now, OverviewView overview) {

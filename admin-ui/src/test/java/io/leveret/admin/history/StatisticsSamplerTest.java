@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
 import java.time.Duration;
@@ -55,6 +56,20 @@ class StatisticsSamplerTest extends AdminTest {
             statistics.poll();
         }
         assertThat(statistics.samplesForLast(Duration.ofMinutes(10))).hasSize(before + samplesInSixTurns);
+    }
+
+    @Test
+    void theChartsKeepTheMarkOfANodeThatHasReturned() throws Exception {
+        PageClient browser = PageClient.loggedIn(port, "guest");
+        statistics.poll();
+        String page = "";
+        for (boolean isRunning : List.of(true, false, false, true)) {
+            NODE.shows("/nodes", List.of(Samples.node(Samples.N1, true), Samples.node("flaky@localhost", isRunning)));
+            clearCaches();
+            page = browser.get("/").body();
+        }
+        // Each of the two charts has one mark, however often the node was seen down.
+        assertThat(page.split("flaky down at ", -1)).hasSize(3);
     }
 
     @Test

@@ -46,6 +46,7 @@ class IncidentPagesIT {
             operator.opens("/");
             operator.reads("#calm #safety", "1 queue would survive");
             assertThat(operator.reads("main", "What is safe")).doesNotContain("is down", "paused");
+            operator.reads("#charts", "rabbit3 down at");
         }
     }
 
