@@ -18,9 +18,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,12 +36,6 @@ class MessagePagesTest extends AdminTest {
     @BeforeEach
     void logIn() throws Exception {
         browser = PageClient.loggedIn(port, "guest");
-    }
-
-    @AfterEach
-    void resetNode() {
-        Stream.of("POST /browse", "POST /extended-moves", "GET /moves")
-                .forEach(route -> NODE.off(route.replace(" ", " " + QUEUE)));
     }
 
     private static void showPage(@Nullable String next, BrowsedMessage... messages) {

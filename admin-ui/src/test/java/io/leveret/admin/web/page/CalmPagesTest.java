@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,12 +27,6 @@ class CalmPagesTest extends AdminTest {
     private static final List<String> PAGES = List.of(
             "/", "/connections", "/channels", "/exchanges", "/queues", "/queues/%2F/plain", "/history", "/policies");
     private static final List<ReplicaView> MIRRORED = List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2));
-
-    @AfterEach
-    void restoreTheResponses() {
-        NODE.off("GET /standby");
-        NODE.off("POST /queue-list/diagnoses");
-    }
 
     private String page(String path) throws Exception {
         return page("guest", path);

@@ -11,7 +11,6 @@ import io.leveret.model.control.WhatIf;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,11 +23,6 @@ class QuestionsTest extends WithoutBrowserTest {
     @BeforeEach
     void logInAsAdministrator() throws Exception {
         logIn("guest", "pw");
-    }
-
-    @AfterEach
-    void restoreTheAnswers() {
-        NODE.off("GET /rebalance/plan");
     }
 
     @ParameterizedTest
