@@ -49,6 +49,9 @@ class ClientConnectionContractTest {
 
     private final int port = FreePorts.choose(1).get(0);
     private final List<Socket> sockets = new ArrayList<>();
+    /** Keeps the TLS sockets reachable, because on Java 17 their finalizer closes the connection. */
+    private final List<SSLSocket> tlsSockets = new ArrayList<>();
+
     private Listener listener;
     private SelfSignedTls tls;
     private Networks proxies;
@@ -278,7 +281,7 @@ class ClientConnectionContractTest {
         }
         Socket socket = tcp;
         if (listener.usesTls && (lastStep == HealthCheck.TLS_HANDSHAKE || lastStep == HealthCheck.PROTOCOL_HEADER)) {
-            socket = tls.context().getSocketFactory().createSocket(tcp, LOOPBACK.getHostAddress(), port, true);
+            socket = wrapInTls(tcp);
             ((SSLSocket) socket).startHandshake();
         }
         if (lastStep == HealthCheck.PROTOCOL_HEADER && listener.isAmqp()) {
@@ -330,11 +333,18 @@ class ClientConnectionContractTest {
         socket.setSoTimeout(60_000);
         sockets.add(socket);
         if (listener.usesTls) {
-            socket = tls.context().getSocketFactory().createSocket(socket, LOOPBACK.getHostAddress(), port, true);
+            socket = wrapInTls(socket);
         }
         return listener.isAmqp()
                 ? new Amqp(new RawClient(socket))
                 : new Stomp(new StompClient(listener.isWebSocket() ? new WebSocketTunnel(socket, "/ws") : socket));
+    }
+
+    private SSLSocket wrapInTls(Socket tcp) throws IOException {
+        SSLSocket socket =
+                (SSLSocket) tls.context().getSocketFactory().createSocket(tcp, LOOPBACK.getHostAddress(), port, true);
+        tlsSockets.add(socket);
+        return socket;
     }
 
     private Client open(int heartbeatSeconds) throws IOException {
