@@ -122,6 +122,17 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
         deleteEach("/api/queues/%2F");
     }
 
+    /** Deletes every vhost except "/", so that its queues do not count in cluster-wide listings and totals. */
+    final void deleteOtherVhosts() throws Exception {
+        for (JsonNode vhost : get("/api/vhosts")) {
+            String name = vhost.path("name").asString();
+            if (!name.equals("/")) {
+                String path = "/api/vhosts/" + PercentEncoding.encode(name);
+                assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
+            }
+        }
+    }
+
     private void deleteEach(String list) throws Exception {
         for (JsonNode each : get(list)) {
             String name = each.path("name").asString();

@@ -92,8 +92,8 @@ public final class Cluster extends BrokerCluster {
     }
 
     /**
-     * Returns a cluster of three nodes with default settings, all of them running, with nothing declared in the vhost
-     * "/". The classes {@link OnSharedCluster} use it in turn, because the start of a cluster takes long.
+     * Returns a cluster of three nodes with default settings, all of them running, and only an empty vhost "/".
+     * The classes {@link OnSharedCluster} use it in turn, because the start of a cluster takes long.
      */
     public static synchronized Cluster shared() throws Exception {
         if (sharing == null) {
@@ -105,6 +105,7 @@ public final class Cluster extends BrokerCluster {
         } else {
             ErrorLines.watch(shared);
             shared.startTheDead();
+            shared.deleteOtherVhosts();
             shared.clearVhost();
         }
         return shared;
