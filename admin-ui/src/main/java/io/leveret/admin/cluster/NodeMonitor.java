@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Lazy;
@@ -33,7 +35,7 @@ public class NodeMonitor {
 
     private final NodeClient client;
     private final Clock clock;
-    private final Deque<Failure> failures = new ArrayDeque<>();
+    private final Deque<Observation> observations = new ArrayDeque<>();
     private ClusterState lastState = new ClusterState(List.of(), Map.of());
     private Instant lastRead = Instant.EPOCH;
 
@@ -45,9 +47,21 @@ public class NodeMonitor {
     /** A node that this admin saw go down, for any reason. */
     public record Failure(String node, Instant noticedAt) {}
 
+    /** A failure, and whether a majority has confirmed it. An isolated node reports its healthy peers as down. */
+    private static final class Observation {
+        final Failure failure;
+        final Instant lastSeenRunning;
+        boolean isConfirmed;
+
+        Observation(Failure failure, Instant lastSeenRunning) {
+            this.failure = failure;
+            this.lastSeenRunning = lastSeenRunning;
+        }
+    }
+
     /** Returns the latest failures, oldest first, including those of nodes that have returned. */
     public synchronized List<Failure> recentFailures() {
-        return List.copyOf(failures);
+        return observations.stream().map(each -> each.failure).toList();
     }
 
     /** Fetches the current state of all nodes. */
@@ -79,18 +93,35 @@ public class NodeMonitor {
             if (!node.isRunning()) {
                 ClusterState.Outage previous = lastState.outage(node.name());
                 if (previous == null && leaderCounts.containsKey(node.name())) {
-                    failures.addLast(new Failure(node.name(), now));
+                    observations.addLast(new Observation(new Failure(node.name(), now), lastRead));
                 }
                 outages.put(
                         node.name(),
                         previous != null ? previous : new ClusterState.Outage(now, leaderCounts.get(node.name())));
             }
         }
-        while (failures.size() > MAX_FAILURES) {
-            failures.removeFirst();
-        }
         lastState = new ClusterState(nodes, outages);
         lastRead = now;
+        if (lastState.hasMajority()) {
+            nodes.forEach(this::reviewFailures);
+        }
+        while (observations.size() > MAX_FAILURES) {
+            observations.removeFirst();
+        }
         return lastState;
+    }
+
+    /** Applies the majority's view of a node: confirms its failures, or retracts those that it has outlived. */
+    private void reviewFailures(NodeView node) {
+        NodeFigures figures = node.figures();
+        Long uptimeMillis = figures == null ? null : figures.uptime();
+        Predicate<Observation> isUnconfirmed =
+                each -> !each.isConfirmed && each.failure.node().equals(node.name());
+        if (!node.isRunning()) {
+            observations.stream().filter(isUnconfirmed).forEach(each -> each.isConfirmed = true);
+        } else if (uptimeMillis != null) {
+            Instant startedAt = lastRead.minusMillis(uptimeMillis);
+            observations.removeIf(isUnconfirmed.and(each -> startedAt.isBefore(each.lastSeenRunning)));
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,24 @@ class StatisticsSamplerTest extends AdminTest {
         }
         // Each of the two charts has one mark, however often the node was seen down.
         assertThat(page.split("flaky down at ", -1)).hasSize(3);
+    }
+
+    @Test
+    void theChartsDropTheMarksThatOnlyAnIsolatedNodeReported() throws Exception {
+        PageClient browser = PageClient.loggedIn(port, "guest");
+        statistics.poll();
+        List<Boolean> isMarked = new ArrayList<>();
+        for (boolean isReachable : List.of(true, false, true)) {
+            NODE.shows(
+                    "/nodes",
+                    List.of(
+                            Samples.node("isolated@localhost", true),
+                            Samples.node("healthy@localhost", isReachable),
+                            Samples.node("other@localhost", isReachable)));
+            clearCaches();
+            isMarked.add(browser.get("/").body().contains("healthy down at "));
+        }
+        assertThat(isMarked).containsExactly(false, true, false);
     }
 
     @Test
