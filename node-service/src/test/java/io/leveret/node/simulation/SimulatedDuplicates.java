@@ -30,8 +30,10 @@ final class SimulatedDuplicates {
     final DuplicateSettings settings;
     private final Random random;
 
+    private record Epoch(long incarnation, long number) {}
+
     /** By the epoch of a recovery: the lossy epoch before it. */
-    private final Map<Long, Long> recoveries = new HashMap<>();
+    private final Map<Epoch, Long> recoveries = new HashMap<>();
 
     private final Map<Object, List<MessageId>> idsByKey = new HashMap<>();
     private int lastKey;
@@ -77,13 +79,13 @@ final class SimulatedDuplicates {
         ClusterCommand.NodeUp up = DiskAccidents.upIn(command);
         if (promotion.kind() == Promotion.Kind.RECOVERED
                 && (up == null || up.corruptQueues().isEmpty())) {
-            recoveries.put(promotion.epoch(), before.lossyEpoch());
+            recoveries.put(new Epoch(promotion.incarnation(), promotion.epoch()), before.lossyEpoch());
         }
     }
 
     long incompleteEpoch(ReplicaSet placement) {
         return placement.lossyEpoch() == placement.epoch()
-                ? recoveries.getOrDefault(placement.epoch(), placement.lossyEpoch())
+                ? recoveries.getOrDefault(new Epoch(placement.incarnation(), placement.epoch()), placement.lossyEpoch())
                 : placement.lossyEpoch();
     }
 
