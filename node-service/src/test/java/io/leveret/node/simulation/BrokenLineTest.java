@@ -94,7 +94,7 @@ class BrokenLineTest {
                     CORE + "ReplicaState.java",
                     "live.add(copy.toEntry(true))",
                     "live.add(copy.toEntry(false))",
-                    7),
+                    13),
             new Line(
                     "sessions outlive the boot of their mirror",
                     CORE + "InSyncSet.java",
@@ -160,7 +160,7 @@ class BrokenLineTest {
                     CORE + "MirrorCore.java",
                     "entry.id().compareTo(last) > 0",
                     "entry.id().compareTo(last) >= 0",
-                    7),
+                    13),
             new Line(
                     "a merged replica keeps what its leader has dropped",
                     CORE + "MirrorCore.java",
@@ -309,7 +309,7 @@ class BrokenLineTest {
                     CORE + "copy/QueueCopySink.java",
                     "isInvalid |= !isApplying &&",
                     "isInvalid |= false &&",
-                    283),
+                    201),
             new Line(
                     "a merged message is not sent",
                     CORE + "copy/QueueCopySource.java",

@@ -13,6 +13,12 @@ class ClusterSimulationTest {
     private static final Seeds SEEDS = new Seeds(ClusterSimulationTest.class, "sim", 300);
     /** A leader took its announcement of a planned move back when another led already, and accepted a publish, too. */
     private static final long MOVE_TAKEN_BACK_UNHEARD = 1_014_179;
+    /** Three unsynchronised promotions, in which each of a publish's two ids is taken for the other's duplicate. */
+    private static final long MUTUAL_DUPLICATES = 3_501_711_531L;
+    /** A mirror is promoted with both ids of a publish, of which its former leader recorded one only as resent. */
+    private static final long INHERITED_DUPLICATE = 8_002_057;
+    /** A mirror copies the tables of a leader that never saw a duplicate, and restarts before they have compared ids. */
+    private static final long UNLISTED_DUPLICATE = 7_016_455;
 
     @Test
     void invariantsHoldWhateverFails() {
@@ -48,14 +54,32 @@ class ClusterSimulationTest {
         long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
-            Coverage one = SEEDS.run(seed, each -> {
-                SimulatedCluster cluster =
-                        new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role).withEvictions(each);
-                return features.apply(cluster, each).run();
-            });
-            all.add(one);
+            all.add(run(seed, role, features));
         }
         System.out.println(rounds + " seeds: " + all);
+    }
+
+    private static Coverage run(long seed, Role role, BiFunction<SimulatedCluster, Long, SimulatedCluster> features) {
+        return SEEDS.run(seed, each -> {
+            SimulatedCluster cluster =
+                    new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role).withEvictions(each);
+            return features.apply(cluster, each).run();
+        });
+    }
+
+    @Test
+    void aMergeKeepsTheLastCopyOfAPublishThatTwoLeadersAccepted() {
+        run(MUTUAL_DUPLICATES, Role.CHANGING, (cluster, seed) -> cluster);
+    }
+
+    @Test
+    void aMirrorThatIsPromotedWithTwoCopiesOfAPublishDeliversOne() {
+        run(INHERITED_DUPLICATE, Role.NONE, SimulatedCluster::withRetries);
+    }
+
+    @Test
+    void aMirrorDoesNotReportAFormerLeadersDuplicateAsConsumed() {
+        run(UNLISTED_DUPLICATE, Role.ACCIDENTS, SimulatedCluster::withDuplicates);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * recorded under its source queue instead of a channel. Dead letters arrive in any order, and their entries are removed
  * when the source reports them as settled.
  *
- * <p>An entry is only valid while the replica has or has settled its message, which the caller must check. The tables
- * hold the unconfirmed publishes of all channels, those retained by a freeze, and up to {@link #MAX_RESENT_ENTRIES}
- * resent publishes, of which the oldest are evicted first.
+ * <p>An entry is only valid while the replica has or has consumed its message: see
+ * {@link ReplicaState#hasOrConsumed}. The tables hold the unconfirmed publishes of all channels, those retained by a
+ * freeze, and up to {@link #MAX_RESENT_ENTRIES} resent publishes, of which the oldest are evicted first.
  */
 public final class DedupeTables {
     /** Maximum number of resent publishes tracked (about 15 MB). Exceeding it may cause duplicates, but no loss. */
@@ -85,26 +86,23 @@ public final class DedupeTables {
      * Finds the messages that a partly synchronised mirror has queued under one id, while its former leader had
      * accepted the same publish under another. Returns the mirror's ids, which the caller must settle.
      */
-    IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
+    IdRangeSet findDuplicates(Function<PublishId, @Nullable MessageId> findOriginal, IdRangeSet liveIds) {
         IdRangeSet duplicates = new IdRangeSet();
         if (previousTables != null) {
-            for (DedupeChannel table : previousTables.channels.values()) {
-                table.forEach((number, id) -> {
-                    MessageId existing =
-                            acceptedId(new PublishId(table.key.node(), table.key.boot(), table.key.channel(), number));
-                    if (existing != null && !existing.equals(id) && knownIds.contains(existing) && isLive.test(id)) {
-                        duplicates.add(id);
-                    }
-                });
-            }
+            previousTables.forEachPublish(liveIds, (publishId, id) -> {
+                MessageId original = findOriginal.apply(publishId);
+                if (original != null && !original.equals(id)) {
+                    duplicates.add(id);
+                }
+            });
         }
         return duplicates;
     }
 
     /** Merges a mirror's old tables back in when it is promoted to leader before it was in sync. */
-    void restorePrevious(IdRangeSet knownIds, Predicate<MessageId> isLive) {
+    void restorePrevious(Predicate<MessageId> isValid, Predicate<MessageId> isLive) {
         if (previousTables != null) {
-            addLiveEntries(previousTables, isLive, knownIds::contains);
+            addLiveEntries(previousTables, isLive, isValid);
             previousTables = null;
         }
     }
@@ -171,7 +169,7 @@ public final class DedupeTables {
         if (isResent) {
             recordResent(publishId, id);
         }
-        addMerged(publishId, id, knownIds);
+        addMerged(publishId, id, knownIds::contains);
         DedupeChannel channel = getOrCreateChannel(publishId);
         channel.highestNumber = Math.max(channel.highestNumber, publishId.number());
     }
@@ -227,11 +225,11 @@ public final class DedupeTables {
         }
     }
 
-    /** Records a merged message's publish id. Returns false if it already maps to an id in {@code knownIds}. */
-    boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
+    /** Records a merged message's publish id. Returns false if it already has a valid entry. */
+    boolean addMerged(PublishId publishId, MessageId id, Predicate<MessageId> isValid) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         MessageId existing = channel.get(publishId.number());
-        if (existing != null && knownIds.contains(existing)) {
+        if (existing != null && isValid.test(existing)) {
             return false;
         }
         channel.put(publishId.number(), id.epoch(), id.index());

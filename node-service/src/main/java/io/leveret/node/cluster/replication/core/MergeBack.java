@@ -99,7 +99,9 @@ final class MergeBack {
             }
             PublishId publishId = copy.publishId();
             boolean isDuplicate = publishId != null
-                    && (isAccepted(publishId) || merged.contains(publishId) || isResentByClient(copy, publishId));
+                    && (state.originalId(publishId) != null
+                            || merged.contains(publishId)
+                            || isResentByClient(copy, publishId));
             if (isDuplicate && rules.isEnabled(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
                 boolean isJournalled = copy.message().isPersistent() && state.isDurable();
                 (isJournalled ? duplicates : transientDuplicates).add(copy.id());
@@ -132,16 +134,5 @@ final class MergeBack {
                 && !publishId.isDeadLetter()
                 && ChannelKey.of(publishId).isDeduplicated()
                 && output.deduplicate(copy.message());
-    }
-
-    private boolean isAccepted(PublishId publishId) {
-        DedupeTables dedupe = state.dedupe();
-        MessageId acceptedId = dedupe.acceptedId(publishId);
-        if (acceptedId != null
-                && (state.knownIds().contains(acceptedId) || !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
-            return true;
-        }
-        MessageId resentId = dedupe.resentId(publishId);
-        return resentId != null && state.knownIds().contains(resentId);
     }
 }

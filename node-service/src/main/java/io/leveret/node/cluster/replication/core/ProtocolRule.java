@@ -61,6 +61,8 @@ enum ProtocolRule {
     DEDUPE_ROLLS_BACK,
     /** A deduplication entry is only valid if the replica has its message queued, or has settled it. */
     DEDUPE_COUNTS_KNOWN_ONLY,
+    /** A deduplication entry is not valid if its message was only settled as a duplicate of another. */
+    DUPLICATE_IS_NO_ORIGINAL,
     /** After an unclean promotion, deduplication entries of older epochs are kept until all replicas are in sync. */
     FREEZE_STOPS_TRIMMING,
     /** The queue records the publishes that it received more than once. */

@@ -56,9 +56,8 @@ final class PublishDeduplicator {
      * the resend is rejected too: accepting it would reorder messages, and confirming it would lose it.
      */
     private @Nullable MessageId handleResend(OriginMessage.Publish publish, PublishId publishId, DedupeChannel table) {
-        MessageId acceptedId = table.get(publish.number());
-        if (acceptedId != null
-                && (state.knownIds().contains(acceptedId) || !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
+        MessageId acceptedId = state.originalId(publishId);
+        if (acceptedId != null) {
             return acceptDuplicate(publish, publishId, acceptedId);
         }
         if (rules.isEnabled(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)) {
@@ -110,7 +109,7 @@ final class PublishDeduplicator {
         MessageId acceptedId = rules.isEnabled(ProtocolRule.DEAD_LETTERS_ARE_KNOWN_BY_SOURCE)
                 ? state.dedupe().acceptedId(deadLetterId)
                 : null;
-        return acceptedId != null && state.knownIds().contains(acceptedId)
+        return acceptedId != null && state.hasOrConsumed(acceptedId)
                 ? acceptDuplicate(publish, deadLetterId, acceptedId)
                 : output.accept(publish.message(), deadLetterId, 0, publish.firstEpoch() != 0 || isInherited);
     }

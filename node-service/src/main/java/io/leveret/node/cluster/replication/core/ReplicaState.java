@@ -136,6 +136,31 @@ public final class ReplicaState {
         return knownIds;
     }
 
+    /**
+     * Returns whether this replica has the message or has consumed it, so that another copy of its publish is
+     * redundant. An id that was settled as a duplicate does not count: a mirror that is promoted before it is in sync
+     * can know that id, and still lack the copy that was kept.
+     */
+    boolean hasOrConsumed(@Nullable MessageId id) {
+        if (id == null || !knownIds.contains(id)) {
+            return false;
+        }
+        boolean isDuplicate = dedupe.duplicateIds().contains(id) || transientDuplicates.contains(id);
+        return !isDuplicate || live.contains(id) || !rules.isEnabled(ProtocolRule.DUPLICATE_IS_NO_ORIGINAL);
+    }
+
+    /** Returns the id under which this replica {@linkplain #hasOrConsumed has or has consumed} a publish, or null. */
+    @Nullable
+    MessageId originalId(PublishId publishId) {
+        MessageId acceptedId = dedupe.acceptedId(publishId);
+        if (hasOrConsumed(acceptedId)
+                || (acceptedId != null && !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
+            return acceptedId;
+        }
+        MessageId resentId = dedupe.resentId(publishId);
+        return hasOrConsumed(resentId) ? resentId : null;
+    }
+
     EpochEndIndexes epochEnds() {
         return epochEnds;
     }
@@ -236,8 +261,7 @@ public final class ReplicaState {
             recordResent(entry, resent.publishId(), resent.acceptedId());
         } else if (event instanceof ReplicaRecord.Freeze freeze
                 && rules.isEnabled(ProtocolRule.FREEZE_STOPS_TRIMMING)) {
-            dedupe.restorePrevious(knownIds, live::contains);
-            dedupe.freeze(freeze.lossyEpoch());
+            applyFreeze(freeze);
         } else if (event instanceof ReplicaRecord.Thaw) {
             entry.freezeState = dedupe.thaw();
         } else if (event instanceof ReplicaRecord.MoveAnnounced move) {
@@ -247,6 +271,15 @@ public final class ReplicaState {
         epochEnds.set(id.epoch(), id.index());
         end = id;
         tail.add(entry);
+    }
+
+    private void applyFreeze(ReplicaRecord.Freeze freeze) {
+        // The former leader's duplicates may be queued here. They are the originals now, also once they are consumed.
+        IdRangeSet queued = live.ids();
+        dedupe.duplicateIds().removeAll(queued);
+        transientDuplicates.removeAll(queued);
+        dedupe.restorePrevious(this::hasOrConsumed, live::contains);
+        dedupe.freeze(freeze.lossyEpoch());
     }
 
     private void applyQueued(TailEvent entry, MessageId id, QueueEvent event) {
@@ -298,7 +331,7 @@ public final class ReplicaState {
         queue.onMerged(copy.id());
         markKnown(entry, IdRangeSet.of(copy.id()));
         PublishId publishId = copy.publishId();
-        entry.isPublishIdAdded = publishId != null && dedupe.addMerged(publishId, copy.id(), knownIds);
+        entry.isPublishIdAdded = publishId != null && dedupe.addMerged(publishId, copy.id(), this::hasOrConsumed);
     }
 
     private void markKnown(TailEvent entry, IdRangeSet ids) {
@@ -450,10 +483,18 @@ public final class ReplicaState {
         DedupeTables previous = dedupe;
         dedupe = cut.dedupeTables().copy();
         dedupe.retainPrevious(previous, live::contains);
+        forgetDuplicates(previous.duplicateIds().minus(dedupe.duplicateIds()));
         queue.setAuxiliary(cut.auxiliary().copy());
         end = cut.end();
         baseEnd = end;
         lastMove = null;
+    }
+
+    /** Makes the ids of duplicates unknown if the next leader does not list them, or they would look consumed. */
+    private void forgetDuplicates(IdRangeSet ids) {
+        if (!ids.isEmpty()) {
+            knownIds.removeAll(ids.minus(live.ids()));
+        }
     }
 
     /** Applies the result of comparing an id range with the leader. The range is empty if messages are only dropped. */
@@ -512,6 +553,7 @@ public final class ReplicaState {
     }
 
     void setTransientDuplicates(IdRangeSet leaderIds) {
+        forgetDuplicates(transientDuplicates.minus(leaderIds));
         transientDuplicates = leaderIds;
     }
 }

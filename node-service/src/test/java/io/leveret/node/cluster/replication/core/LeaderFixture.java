@@ -23,7 +23,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     static final ChannelKey CHANNEL = new ChannelKey(9, 1, 1);
     static final long DEADLINE = 1000;
 
-    final ReplicaState state = new ReplicaState(true);
+    final ReplicaState state;
     /** All outputs as text, except messages to mirrors. */
     final List<String> log = new ArrayList<>();
 
@@ -54,6 +54,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
             List<ReplicaRecord.Event> inherited,
             long epoch,
             Integer... inSync) {
+        state = new ReplicaState(true, rules);
         inherited.forEach(state::apply);
         placement = new ReplicaSet(
                 1,

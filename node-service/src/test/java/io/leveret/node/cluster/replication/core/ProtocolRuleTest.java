@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
  */
 class ProtocolRuleTest {
     private static final MessageId FIRST = new MessageId(4, 1);
+    /** The first publish of {@link LeaderFixture#CHANNEL}. */
+    private static final PublishId PUBLISH = new PublishId(9, 1, 1, 1);
 
     /** A mirror on node 1 with one event, which the leader of epoch 5 on node 2 may adopt. */
     private static final class Mirror implements ReplicaOutput {
@@ -127,6 +130,45 @@ class ProtocolRuleTest {
         leader.publish(3, true);
         leader.publish(2, true);
         return leader.state.queue().live().count();
+    }
+
+    @Test
+    void aResendIsNotConfirmedForADuplicateWhoseOriginalIsMissing() {
+        assertThat(resultOfAResentDuplicate(ProtocolRules.ALL)).containsExactly("nack 1..1");
+        assertThat(resultOfAResentDuplicate(ProtocolRules.allExcept(ProtocolRule.DUPLICATE_IS_NO_ORIGINAL)))
+                .containsExactly("ack 1..1");
+    }
+
+    private static List<String> resultOfAResentDuplicate(ProtocolRules rules) {
+        LeaderFixture leader = new LeaderFixture(
+                LeaderFixture.manualSync(),
+                rules,
+                List.of(published(), settled(new MessageId(4, 2), QueueEvent.Reason.DUPLICATE)));
+        leader.publish(1, true);
+        leader.fsync();
+        return leader.taken().stream().filter(line -> line.contains("ack ")).toList();
+    }
+
+    @Test
+    void aQueuedDuplicateBecomesTheOriginalWhenItsReplicaIsPromoted() {
+        ReplicaState state = new ReplicaState(true);
+        state.apply(published());
+        // As copied from a former leader that had the publish under another id.
+        state.dedupe().duplicateIds().add(FIRST);
+
+        state.apply(new ReplicaRecord.Freeze(new MessageId(5, 1), 5));
+        state.apply(settled(new MessageId(5, 2), QueueEvent.Reason.ACKED));
+
+        assertThat(state.originalId(PUBLISH)).isEqualTo(FIRST);
+    }
+
+    private static ReplicaRecord.Event published() {
+        return new ReplicaRecord.Queued(
+                FIRST, new QueueEvent.Published(message().withPublishId(PUBLISH), PUBLISH, 1, false));
+    }
+
+    private static ReplicaRecord.Event settled(MessageId event, QueueEvent.Reason reason) {
+        return new ReplicaRecord.Queued(event, new QueueEvent.Settled(IdRangeSet.of(FIRST), reason));
     }
 
     @Test
