@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -63,6 +64,13 @@ public final class DedupeTables {
         return duplicateIds;
     }
 
+    /** Returns the ids of the duplicates, and clears them. */
+    IdRangeSet takeDuplicateIds() {
+        IdRangeSet ids = duplicateIds;
+        duplicateIds = new IdRangeSet();
+        return ids;
+    }
+
     long frozenEpoch() {
         return frozenEpoch;
     }
@@ -86,10 +94,10 @@ public final class DedupeTables {
      * Finds the messages that a partly synchronised mirror has queued under one id, while its former leader had
      * accepted the same publish under another. Returns the mirror's ids, which the caller must settle.
      */
-    IdRangeSet findDuplicates(Function<PublishId, @Nullable MessageId> findOriginal, IdRangeSet liveIds) {
+    IdRangeSet findDuplicates(Function<PublishId, @Nullable MessageId> findOriginal, LiveMessages live) {
         IdRangeSet duplicates = new IdRangeSet();
         if (previousTables != null) {
-            previousTables.forEachPublish(liveIds, (publishId, id) -> {
+            previousTables.forEachPublish(live.ids(), (publishId, id) -> {
                 MessageId original = findOriginal.apply(publishId);
                 if (original != null && !original.equals(id)) {
                     duplicates.add(id);

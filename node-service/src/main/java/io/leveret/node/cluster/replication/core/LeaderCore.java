@@ -106,7 +106,7 @@ public final class LeaderCore implements QueueLog {
         }
         if (placement.hasAbandoned() && state.dedupe().frozenEpoch() < placement.lossyEpoch()) {
             IdRangeSet duplicates = state.dedupe()
-                    .findDuplicates(state::originalId, state.queue().live().ids());
+                    .findDuplicates(state::originalId, state.queue().live());
             log.appendEvent(new ReplicaRecord.Freeze(log.nextId(), placement.lossyEpoch()));
             if (!duplicates.isEmpty()) {
                 log.settleDuplicates(duplicates);

@@ -257,6 +257,7 @@ public final class ReplicaState {
         } else if (event instanceof ReplicaRecord.TransientDuplicates duplicates) {
             markKnown(entry, duplicates.ids());
             transientDuplicates.addAll(entry.newlyKnownIds == null ? new IdRangeSet() : entry.newlyKnownIds);
+            transientDuplicates.addAll(live.filterPresent(duplicates.ids()));
         } else if (event instanceof ReplicaRecord.Resent resent) {
             recordResent(entry, resent.publishId(), resent.acceptedId());
         } else if (event instanceof ReplicaRecord.Freeze freeze
@@ -274,10 +275,10 @@ public final class ReplicaState {
     }
 
     private void applyFreeze(ReplicaRecord.Freeze freeze) {
-        // The former leader's duplicates may be queued here. They are the originals now, also once they are consumed.
-        IdRangeSet queued = live.ids();
-        dedupe.duplicateIds().removeAll(queued);
-        transientDuplicates.removeAll(queued);
+        // This replica may lack the copies that a former leader kept, so merges must classify these ids again.
+        forgetDuplicates(dedupe.takeDuplicateIds());
+        forgetDuplicates(transientDuplicates);
+        transientDuplicates = new IdRangeSet();
         dedupe.restorePrevious(this::hasOrConsumed, live::contains);
         dedupe.freeze(freeze.lossyEpoch());
     }
@@ -490,11 +491,9 @@ public final class ReplicaState {
         lastMove = null;
     }
 
-    /** Makes the ids of duplicates unknown if the next leader does not list them, or they would look consumed. */
+    /** Makes ids unknown that are no longer listed as duplicates, or they would look consumed. Queued ones stay. */
     private void forgetDuplicates(IdRangeSet ids) {
-        if (!ids.isEmpty()) {
-            knownIds.removeAll(ids.minus(live.ids()));
-        }
+        knownIds.removeAll(ids.minus(live.filterPresent(ids)));
     }
 
     /** Applies the result of comparing an id range with the leader. The range is empty if messages are only dropped. */

@@ -162,6 +162,18 @@ class ProtocolRuleTest {
         assertThat(state.originalId(PUBLISH)).isEqualTo(FIRST);
     }
 
+    @Test
+    void aFormerLeadersDuplicateCanBeMergedAfterAnUncleanPromotion() {
+        ReplicaState state = new ReplicaState(true);
+        state.apply(settled(new MessageId(4, 2), QueueEvent.Reason.DUPLICATE));
+
+        state.apply(new ReplicaRecord.Freeze(new MessageId(5, 1), 5));
+        MessageCopy copy = new MessageCopy(FIRST, message(), PUBLISH, false, 0, Long.MAX_VALUE);
+        state.apply(new ReplicaRecord.Merged(new MessageId(5, 2), copy));
+
+        assertThat(state.queue().live().contains(FIRST)).isTrue();
+    }
+
     private static ReplicaRecord.Event published() {
         return new ReplicaRecord.Queued(
                 FIRST, new QueueEvent.Published(message().withPublishId(PUBLISH), PUBLISH, 1, false));
