@@ -8,7 +8,10 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.LoggedLines;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -310,8 +313,9 @@ class DiskRecoveryTest extends WholeNodesTest {
         a = new Node("a", Map.of());
         a.process.startBroker();
         for (int i = 0; i < 300; i++) {
+            VhostDefinition padding = new VhostDefinition(new VhostName("padding"), "entry " + i, List.of());
             a.store()
-                    .propose(new ClusterCommand.SetDraining(a.address.name(), i % 2 == 0))
+                    .propose(new ClusterCommand.Define(new DefinitionChange.PutVhost(padding)))
                     .toCompletableFuture()
                     .get();
         }
