@@ -19,6 +19,8 @@ class ClusterSimulationTest {
     private static final long INHERITED_DUPLICATE = 8_002_057;
     /** A mirror copies the tables of a leader that never saw a duplicate, and restarts before they have compared ids. */
     private static final long UNLISTED_DUPLICATE = 7_016_455;
+    /** A volume returns with a publish that the next leader dropped for its key, which has since left the window. */
+    private static final long DROPPED_PUBLISH_RETURNS = 3_720_058_747L;
 
     @Test
     void invariantsHoldWhateverFails() {
@@ -80,6 +82,11 @@ class ClusterSimulationTest {
     @Test
     void aMirrorDoesNotReportAFormerLeadersDuplicateAsConsumed() {
         run(UNLISTED_DUPLICATE, Role.ACCIDENTS, SimulatedCluster::withDuplicates);
+    }
+
+    @Test
+    void aMergeDoesNotBringBackAPublishThatWasDroppedForItsKey() {
+        run(DROPPED_PUBLISH_RETURNS, Role.ACCIDENTS, SimulatedCluster::withDuplicates);
     }
 
     @Test

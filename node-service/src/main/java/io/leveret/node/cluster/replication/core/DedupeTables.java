@@ -42,6 +42,9 @@ public final class DedupeTables {
     /** Maximum number of resent publishes tracked (about 15 MB). Exceeding it may cause duplicates, but no loss. */
     static final int MAX_RESENT_ENTRIES = 100_000;
 
+    /** Recorded instead of a message id for a resent publish that a leader dropped for its deduplication key. */
+    static final MessageId DROPPED_FOR_KEY = MessageId.ZERO;
+
     private final Map<ChannelKey, DedupeChannel> channels = new HashMap<>();
     private Map<PublishId, MessageId> resent = new LinkedHashMap<>();
     private IdRangeSet duplicateIds = new IdRangeSet();

@@ -133,6 +133,7 @@ final class MergeBack {
                 && copy.id().epoch() >= output.incompleteEpoch()
                 && !publishId.isDeadLetter()
                 && ChannelKey.of(publishId).isDeduplicated()
-                && output.deduplicate(copy.message());
+                && (DedupeTables.DROPPED_FOR_KEY.equals(state.dedupe().resentId(publishId))
+                        || output.deduplicate(copy.message()));
     }
 }

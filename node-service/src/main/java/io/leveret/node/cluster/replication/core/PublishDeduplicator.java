@@ -38,15 +38,21 @@ final class PublishDeduplicator {
         if (table != null && (number <= table.highestNumber || table.contains(number))) {
             return handleResend(publish, publishId, table);
         }
-        return hasKnownKey(publish) ? awaitOriginal() : accept(publish, publishId);
+        return hasKnownKey(publish) ? dropForKey(publish, publishId) : accept(publish, publishId);
     }
 
     private boolean hasKnownKey(OriginMessage.Publish publish) {
         return publish.channel().isDeduplicated() && output.deduplicate(publish.message());
     }
 
-    /** Returns the event that a publish with a known key waits for. Its original may still be undone until then. */
-    private MessageId awaitOriginal() {
+    /** Drops a publish with a known key. Returns the event that it waits for, until which its original may be undone. */
+    private MessageId dropForKey(OriginMessage.Publish publish, PublishId publishId) {
+        if (publish.firstEpoch() != 0
+                && publish.firstEpoch() < log.epoch()
+                && state.dedupe().resentId(publishId) == null) {
+            // An earlier leader may have accepted it, and its replica may return after the key has left the window.
+            log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, DedupeTables.DROPPED_FOR_KEY));
+        }
         return rules.isEnabled(ProtocolRule.KNOWN_KEY_WAITS_FOR_COMMIT) ? state.end() : MessageId.ZERO;
     }
 
@@ -62,7 +68,7 @@ final class PublishDeduplicator {
         }
         if (rules.isEnabled(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)) {
             // A publish that was dropped for its key has no entry.
-            return hasKnownKey(publish) ? awaitOriginal() : null;
+            return hasKnownKey(publish) ? dropForKey(publish, publishId) : null;
         }
         table.remove(publish.number());
         return accept(publish, publishId);

@@ -142,7 +142,7 @@ public final class ReplicaState {
      * can know that id, and still lack the copy that was kept.
      */
     boolean hasOrConsumed(@Nullable MessageId id) {
-        if (id == null || !knownIds.contains(id)) {
+        if (id == null || id.equals(DedupeTables.DROPPED_FOR_KEY) || !knownIds.contains(id)) {
             return false;
         }
         boolean isDuplicate = dedupe.duplicateIds().contains(id) || transientDuplicates.contains(id);
