@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 class SitesSimulationTest {
     private static final Seeds SEEDS = new Seeds(SitesSimulationTest.class, "sim", 60);
     private static final Seeds PAIR_SEEDS = new Seeds(SitesSimulationTest.class, "pair", 16);
+    /** A passive leader settles a message, compares itself with an abandoned mirror, and gets the message again. */
+    private static final long RESTORED_BEFORE_DROP = 100_142;
 
     @Test
     void aPassiveClusterBecomesATrueCopyWhateverFails() {
@@ -44,6 +46,11 @@ class SitesSimulationTest {
                     .containsKeys("lags checked", "empty disks", "forgotten nodes", "roll-backs", "stops")
                     .doesNotContainValue(0);
         }
+    }
+
+    @Test
+    void aMirrorKeepsAMessageThatThePassiveLeaderReceivedAgain() {
+        SEEDS.run(RESTORED_BEFORE_DROP, SitesSimulationTest::run);
     }
 
     private static SimulatedSites run(long seed) {

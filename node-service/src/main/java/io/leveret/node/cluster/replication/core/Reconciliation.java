@@ -342,15 +342,21 @@ final class Reconciliation {
                 proposals.proposeMergeDone(node, log.epoch(), placement.version());
             }
         } else if (!session.deferredDropIds.isEmpty()) {
-            session.sentControls++;
-            output.send(
-                    node,
-                    new ReplicaMessage.Drop(log.epoch(), session.id, session.sentControls, session.deferredDropIds));
-            session.deferredDropIds = new IdRangeSet();
+            sendDeferredDrops(session);
         } else if (!isJoinBlocked.test(session)) {
             inSync.onJoinProposed(session);
             proposals.proposeJoin(session, log.epoch(), placement.version());
         }
+    }
+
+    private void sendDeferredDrops(MirrorSession session) {
+        // Since the comparison, a passive queue may have received some of these messages again from the active cluster.
+        IdRangeSet ids = session.deferredDropIds.minus(live.filterPresent(session.deferredDropIds));
+        // The mirror already had such a message, so it cannot undo the event that restored it.
+        session.joinAfter = state.end();
+        session.deferredDropIds = new IdRangeSet();
+        session.sentControls++;
+        output.send(session.node(), new ReplicaMessage.Drop(log.epoch(), session.id, session.sentControls, ids));
     }
 
     private boolean isReadyToJoin(MirrorSession session) {
