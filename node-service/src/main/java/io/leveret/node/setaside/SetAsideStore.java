@@ -99,7 +99,7 @@ public final class SetAsideStore {
             SetAsideQueue added = write(tempDir, id, queue, reason, source);
             Files.move(tempDir, directory.resolve(id), StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.fsyncDirectory(directory);
-            LOG.warn("{} are set aside: {}. Use restore_set_aside or discard_set_aside", added, reason);
+            LOG.warn("Set aside {}: {}. Use restore_set_aside or discard_set_aside", added, reason);
             return added;
         } catch (IOException e) {
             throw new IOException(
