@@ -21,6 +21,8 @@ class ClusterSimulationTest {
     private static final long UNLISTED_DUPLICATE = 7_016_455;
     /** A volume returns with a publish that the next leader dropped for its key, which has since left the window. */
     private static final long DROPPED_PUBLISH_RETURNS = 3_720_058_747L;
+    /** An abandoned replica keeps its own copy of a message that the leader has delivered, and leads next. */
+    private static final long ABANDONED_COPY_DELIVERED = 7_027_996;
 
     @Test
     void invariantsHoldWhateverFails() {
@@ -87,6 +89,11 @@ class ClusterSimulationTest {
     @Test
     void aMergeDoesNotBringBackAPublishThatWasDroppedForItsKey() {
         run(DROPPED_PUBLISH_RETURNS, Role.ACCIDENTS, SimulatedCluster::withDuplicates);
+    }
+
+    @Test
+    void aMergedMessageIsStillFlaggedAsRedeliveredAfterAFailover() {
+        run(ABANDONED_COPY_DELIVERED, Role.ACCIDENTS, SimulatedCluster::withDuplicates);
     }
 
     @Test

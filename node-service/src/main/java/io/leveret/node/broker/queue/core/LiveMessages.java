@@ -314,7 +314,7 @@ public final class LiveMessages {
         }
     }
 
-    void markRedelivered(IdRangeSet ids) {
+    public void markRedelivered(IdRangeSet ids) {
         MessageCursor cursor = new MessageCursor();
         for (int range = 0; range < ids.rangeCount(); range++) {
             cursor.moveTo(ids.epoch(range), ids.firstIndex(range));

@@ -207,6 +207,8 @@ public final class MirrorCore {
         } else if (message instanceof ReplicaMessage.Survey survey) {
             if (matchesLastHello(node, survey)) {
                 startSession(survey.session());
+                // The leader flags only its own copies of merged messages, and this replica may lead next.
+                live.markRedelivered(live.ids());
                 compareFrom = MessageId.ZERO;
                 compareTo = survey.end();
                 reportNextRange();
