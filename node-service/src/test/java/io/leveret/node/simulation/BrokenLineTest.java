@@ -90,12 +90,6 @@ class BrokenLineTest {
                     "return null;",
                     37),
             new Line(
-                    "merged messages are not marked",
-                    CORE + "ReplicaState.java",
-                    "live.add(copy.toEntry(true))",
-                    "live.add(copy.toEntry(false))",
-                    13),
-            new Line(
                     "sessions outlive the boot of their mirror",
                     CORE + "InSyncSet.java",
                     "        sessions.values().removeIf(session -> !matchesPlacement(session));\n",

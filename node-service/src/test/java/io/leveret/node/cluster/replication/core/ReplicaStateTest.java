@@ -147,6 +147,16 @@ class ReplicaStateTest {
         }
     }
 
+    /** A replica of 1.1.0 sends its copies unflagged, which the simulation's replicas never do. */
+    @Test
+    void aMergedMessageIsFlaggedAsRedelivered() {
+        ReplicaState state = new ReplicaState(true);
+        Message message = new Message("x", "q", new byte[2], new byte[3], true);
+        MessageCopy copy = new MessageCopy(new MessageId(1, 1), message, null, false, 0, LiveMessage.NEVER);
+        state.apply(new ReplicaRecord.Merged(new MessageId(2, 1), copy));
+        assertThat(state.queue().live().get(copy.id()).isRedelivered()).isTrue();
+    }
+
     @Test
     void aRestartedReplicaCanUndoAllUncommittedEvents() {
         ReplicaState found = new ReplicaState(true);
