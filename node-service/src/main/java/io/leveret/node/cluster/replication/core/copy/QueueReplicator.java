@@ -72,6 +72,11 @@ final class QueueReplicator {
         this.removedUntil = syncedUntil;
     }
 
+    /** Records that the active queue did not exist yet at the given time, so no earlier message can be missing. */
+    void markEmptyUntil(long millis) {
+        addedUntil = Math.max(addedUntil, millis);
+    }
+
     boolean isComparing() {
         return compareFrom != null;
     }

@@ -112,6 +112,7 @@ public final class VhostReplicator {
      * object must not be used again after an exception.
      */
     public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
+        long previousRoundStart = roundStart;
         roundStart = Math.max(roundStart + 1, nowMillis);
         List<QueueReplicator> due = selectDueQueues();
         sendToPassive(
@@ -122,12 +123,12 @@ public final class VhostReplicator {
         Map<QueueReplicator, QueueCopyRequest> requests = buildRequests(due, QueueReplicator::nextActiveRequest);
         Iterator<QueueCopyResponse> responses =
                 clusters.sendToActive(addressAll(requests)).iterator();
-        refreshQueues();
+        refreshQueues(previousRoundStart);
         sendToPassive(requests.keySet(), queue -> toPutRequest(queue, responses.next()), this::onPutResponse);
         applyDueRemovals(isAlarmActive);
     }
 
-    private void refreshQueues() {
+    private void refreshQueues(long previousRoundStart) {
         for (QueueReplicator queue : queues.values()) {
             if (!definitions.queues().contains(queue.name)) {
                 deletedQueues.put(
@@ -143,7 +144,12 @@ public final class VhostReplicator {
                 long syncedUntil = existing != null
                         ? existing.progress().syncedUntilMillis()
                         : deleted != null ? deleted.syncedUntilMillis : definitionsSyncedUntil;
-                queues.put(name, new QueueReplicator(name, syncedUntil, MessageId.ZERO, sessionIds));
+                QueueReplicator replicator = new QueueReplicator(name, syncedUntil, MessageId.ZERO, sessionIds);
+                if (existing == null) {
+                    // Pending removals hold syncedUntil back, so a stream of new queues would defer them forever.
+                    replicator.markEmptyUntil(previousRoundStart);
+                }
+                queues.put(name, replicator);
             }
         }
     }

@@ -6,7 +6,6 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.cluster.replication.core.FixedDefinitions;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,9 +28,48 @@ class VhostReplicatorTest {
     private final Set<String> queues = new HashSet<>(Set.of("source", "target"));
     private final List<String> changes = new ArrayList<>();
     private final Set<String> deadLettering = new HashSet<>();
-    private final VhostReplicator copy =
-            new VhostReplicator(new Script(), new FixedDefinitions(queues, deadLettering), 0, List.of(), () -> 1);
+    private final VhostReplicator copy = new VhostReplicator(new Script(), new Definitions(), 0, List.of(), () -> 1);
     private long now = 1_000;
+    private long deletionReceivedAt = Long.MAX_VALUE;
+
+    /** Equal in both clusters, apart from at most one pending deletion. */
+    private final class Definitions implements VhostReplicator.DefinitionState {
+        @Override
+        public Set<String> queues() {
+            return queues;
+        }
+
+        @Override
+        public boolean isBlocked(String queue) {
+            return false;
+        }
+
+        @Override
+        public boolean isDeadLettering(String queue) {
+            return deadLettering.contains(queue);
+        }
+
+        @Override
+        public long removalsReceivedAt(long roundStart) {
+            return deletionReceivedAt;
+        }
+
+        @Override
+        public boolean isDeletingDeadLetterSource() {
+            return false;
+        }
+
+        @Override
+        public void applyRemovals() {
+            changes.add("deleted");
+            deletionReceivedAt = Long.MAX_VALUE;
+        }
+
+        @Override
+        public long syncedUntilMillis(long roundStart) {
+            return Math.min(roundStart, deletionReceivedAt - 100);
+        }
+    }
 
     private final class Script implements VhostReplicator.ClusterAccess {
         @Override
@@ -124,6 +162,30 @@ class VhostReplicatorTest {
         rounds(1);
 
         assertThat(changes).containsExactly("added to new", "removed from source");
+    }
+
+    @Test
+    void removalsAreAppliedAlthoughEachRoundBringsANewQueue() throws IOException {
+        deletionReceivedAt = now + 100;
+        for (int round = 0; round < 10; round++) {
+            queues.add("new" + round);
+            rounds(1);
+        }
+
+        assertThat(changes).containsExactly("removed from source", "deleted");
+        assertThat(copy.syncedUntilMillis()).isGreaterThan(now - 500);
+    }
+
+    @Test
+    void aRemovalWaitsForANewQueueWhileADeletionIsPending() throws IOException {
+        deletionReceivedAt = now;
+        queues.add("new");
+        rounds(2);
+        news.put("new", oneMessage());
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("added to new", "removed from source", "deleted");
     }
 
     @Test
