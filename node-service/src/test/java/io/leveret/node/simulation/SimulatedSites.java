@@ -166,7 +166,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
         copy = copy == null
                 ? new VhostReplicator(
                         this,
-                        new FixedDefinitions(Set.of(SimulatedCluster.QUEUE.value()), Set.of()),
+                        new FixedDefinitions(Set.of(SimulatedCluster.QUEUE.value())),
                         until,
                         List.of(),
                         random::nextLong)

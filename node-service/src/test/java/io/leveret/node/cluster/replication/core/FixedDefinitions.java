@@ -4,8 +4,18 @@ import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
 import java.util.Set;
 
 /** Definitions that are always equal in both clusters. */
-public record FixedDefinitions(Set<String> queues, Set<String> deadLettering)
-        implements VhostReplicator.DefinitionState {
+public class FixedDefinitions implements VhostReplicator.DefinitionState {
+    private final Set<String> queues;
+
+    public FixedDefinitions(Set<String> queues) {
+        this.queues = queues;
+    }
+
+    @Override
+    public Set<String> queues() {
+        return queues;
+    }
+
     @Override
     public boolean isBlocked(String queue) {
         return false;
@@ -13,7 +23,7 @@ public record FixedDefinitions(Set<String> queues, Set<String> deadLettering)
 
     @Override
     public boolean isDeadLettering(String queue) {
-        return deadLettering.contains(queue);
+        return false;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.cluster.replication.core.FixedDefinitions;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,15 +34,9 @@ class VhostReplicatorTest {
     private long deletionReceivedAt = Long.MAX_VALUE;
 
     /** Equal in both clusters, apart from at most one pending deletion. */
-    private final class Definitions implements VhostReplicator.DefinitionState {
-        @Override
-        public Set<String> queues() {
-            return queues;
-        }
-
-        @Override
-        public boolean isBlocked(String queue) {
-            return false;
+    private final class Definitions extends FixedDefinitions {
+        Definitions() {
+            super(VhostReplicatorTest.this.queues);
         }
 
         @Override
@@ -52,11 +47,6 @@ class VhostReplicatorTest {
         @Override
         public long removalsReceivedAt(long roundStart) {
             return deletionReceivedAt;
-        }
-
-        @Override
-        public boolean isDeletingDeadLetterSource() {
-            return false;
         }
 
         @Override
