@@ -7,22 +7,47 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.hazelcast.internal.partition.InternalPartitionService;
+import com.hazelcast.internal.partition.operation.FetchPartitionStateOperation;
+import com.hazelcast.spi.exception.CallerNotMemberException;
 import java.io.IOException;
+import java.util.concurrent.ExecutionException;
 import org.apache.ratis.grpc.client.GrpcClientRpc;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExpectedExceptionFilterTest {
-    @Test
-    void onlyRoutineFailuresAreHiddenAndDebugShowsThem() {
-        LoggerContext context = new LoggerContext();
+    private final LoggerContext context = new LoggerContext();
+    private final Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+
+    @BeforeEach
+    void configure() {
         context.addTurboFilter(new ExpectedExceptionFilter());
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(lines);
         root.setLevel(Level.INFO);
+    }
+
+    @Test
+    void aRejectedPartitionTableRequestIsHiddenOnBothMembers() {
+        Logger leader = context.getLogger(InternalPartitionService.class);
+        Logger member = context.getLogger(FetchPartitionStateOperation.class);
+        Exception notMember = new CallerNotMemberException(null, null, -1, "fetch", "partitions");
+        Exception notLeader = new IllegalStateException("[10.0.0.1]:5701 requested our partition table");
+
+        leader.error("not a member", new ExecutionException(notMember));
+        leader.error("not the leader", new ExecutionException(notLeader));
+        member.error("rejected", notLeader);
+        leader.error("heap", new ExecutionException(new OutOfMemoryError()));
+
+        assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("heap");
+    }
+
+    @Test
+    void onlyRoutineFailuresAreHiddenAndDebugShowsThem() {
         Logger ratis = context.getLogger(RaftServer.Division.class);
         Exception starting = new ServerNotReadyException("current state is NEW");
 
