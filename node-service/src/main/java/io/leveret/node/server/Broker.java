@@ -243,6 +243,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
         return new ForceBootMonitor(
                 store,
+                transport,
                 replicas.recoveredCounts(),
                 settings.roster(),
                 settings.metadata(dataDir.path()),

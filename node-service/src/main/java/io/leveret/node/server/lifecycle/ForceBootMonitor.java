@@ -12,6 +12,8 @@ import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.MajorityReport.ReplicaRef;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MemberState;
 import io.leveret.node.cluster.raft.MetadataSettings;
@@ -44,17 +46,18 @@ import org.slf4j.LoggerFactory;
  * a new majority, and others serve in a newer generation -> the same: nodes left behind may form a majority
  * a majority, and others serve without this node         -> logs an error: the cluster is split
  * a replica is merged after this node returns            -> updates the report
- * a member is down                                       -> contacts it, in case it serves another cluster
+ * a member is down or disconnected                       -> contacts it, in case it serves another cluster
  * the cluster has two voters                             -> logs a warning
  * </pre>
  */
 public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Number of checks before a down member is contacted, so that loading the HTTP client cannot slow a failover. */
+    /** Number of checks before an absent member is contacted, so loading the HTTP client cannot slow a failover. */
     private static final int CONTACT_DELAY_CHECKS = 2;
 
     private final RatisMetadataStore store;
+    private final PeerTransport transport;
     private final RecoveredMessageCounts recoveredCounts;
     private final Roster initialRoster;
 
@@ -77,11 +80,13 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
 
     public ForceBootMonitor(
             RatisMetadataStore store,
+            PeerTransport transport,
             RecoveredMessageCounts recoveredCounts,
             Roster initialRoster,
             MetadataSettings settings,
             MajorityFinder finder) {
         this.store = store;
+        this.transport = transport;
         this.recoveredCounts = recoveredCounts;
         this.initialRoster = initialRoster;
 
@@ -250,18 +255,24 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     /**
-     * Contacts the members that are down. A node that lost its disk and has no peers configured forms a new cluster,
-     * and this request lets it discover its original cluster.
+     * Contacts the members that are down or disconnected. A node that lost its disk and has no peers configured forms a
+     * new cluster, and this request lets it discover its original cluster. Marking it as down needs a Raft commit, which
+     * a partition can delay while it keeps serving clients.
      */
     private void contactAbsentMembers() {
         ClusterImage image = store.cluster();
         List<MemberAddress> absent = image.addresses().values().stream()
-                .filter(address -> !image.isLive(address.name()))
+                .filter(address -> !image.isLive(address.name()) || isDisconnected(address.name()))
                 .toList();
         checksWithAbsentMembers = absent.isEmpty() ? 0 : checksWithAbsentMembers + 1;
         if (checksWithAbsentMembers >= CONTACT_DELAY_CHECKS) {
             finder.query(new Roster(initialRoster.clusterId(), absent), Set.of(), response -> false);
         }
+    }
+
+    private boolean isDisconnected(NodeName node) {
+        PeerLink link = transport.link(node);
+        return !node.equals(store.localNode()) && (link == null || !link.isConnected());
     }
 
     private void updateMergeReport(ForceBootReport current) throws IOException {

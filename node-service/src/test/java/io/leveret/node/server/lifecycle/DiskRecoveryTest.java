@@ -126,6 +126,24 @@ class DiskRecoveryTest extends WholeNodesTest {
     }
 
     @Test
+    void aNodeThatFormedItsOwnClusterIsClaimedBeforeItIsMarkedDown() throws Exception {
+        ErrorLines.expect("serves another cluster");
+        // Alone, b cannot mark a as down, and does not pause until the tick time has elapsed.
+        a = new Node("a", Map.of("LEVERET_NET_TICKTIME", "300"));
+        b = new Node("b", Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_JOIN", a.address.control()));
+        atOnce(NodeProcess::startBroker, a, b);
+        a.kill();
+        FileTree.delete(a.data());
+        a.revived().server.close();
+        a.process.startBroker();
+
+        a.listen();
+        a.awaitStatus("starting", "a majority of [a, b], which count this node as a member");
+        assertThat(b.store().hasMajority()).isTrue();
+        assertThat(b.store().cluster().isLive(a.address.name())).isTrue();
+    }
+
+    @Test
     void aNodeWaitsForAClusterThatClaimsItUntilAnOperatorDecides() throws Exception {
         ErrorLines.expect("serves another cluster");
         a = new Node("a", Map.of());
