@@ -21,7 +21,7 @@ final class ExpectedExceptionFilter extends TurboFilter {
             new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
             // During a partition, Hazelcast rejects requests from members that it has removed. They rejoin later.
             new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
-            // A joining member rejects a new leader's request for its partition table. The partitions hold no data.
+            // Members reject partition requests from a leader that they do not know yet. The partitions hold no data.
             new ExpectedFailure("com.hazelcast.internal.partition", "CallerNotMemberException"),
             new ExpectedFailure("com.hazelcast.internal.partition", "requested our partition table"),
             // Hazelcast's rejection arrives as an exception, which is never deserialised. The request times out.

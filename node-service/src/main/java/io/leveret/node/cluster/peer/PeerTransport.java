@@ -24,6 +24,12 @@ public interface PeerTransport {
     @Nullable
     PeerLink link(NodeName peer);
 
+    /** Returns whether the link to a peer has a connection. May be called from any thread. */
+    default boolean isConnected(NodeName peer) {
+        PeerLink link = link(peer);
+        return link != null && link.isConnected();
+    }
+
     /**
      * Sets the other members and their link addresses. An open link to an unlisted node stays open, but is not
      * re-established once it closes. May be called from any thread.

@@ -5,7 +5,6 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.control.spi.PeerLinkStatus;
 import io.leveret.node.runtime.SerialExecutor;
@@ -104,8 +103,7 @@ public final class LinkMonitor implements PeerLinkStatus {
 
     @Override
     public boolean isConnected(NodeName peer) {
-        PeerLink link = transport.link(peer);
-        return link != null && link.isConnected();
+        return transport.isConnected(peer);
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.MajorityReport.ReplicaRef;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MemberState;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    /** Number of checks before an absent member is contacted, so loading the HTTP client cannot slow a failover. */
+    /** Checks before an absent member is contacted, so that most failovers finish before the HTTP client loads. */
     private static final int CONTACT_DELAY_CHECKS = 2;
 
     private final RatisMetadataStore store;
@@ -271,8 +270,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     private boolean isDisconnected(NodeName node) {
-        PeerLink link = transport.link(node);
-        return !node.equals(store.localNode()) && (link == null || !link.isConnected());
+        return !node.equals(store.localNode()) && !transport.isConnected(node);
     }
 
     private void updateMergeReport(ForceBootReport current) throws IOException {
