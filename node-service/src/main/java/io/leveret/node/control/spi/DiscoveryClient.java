@@ -107,12 +107,12 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** Fetches what a peer, even a stopped one, has recorded locally about this node. Empty if it does not respond. */
+    /** Fetches a peer's {@link MemberControl#peerReport} about this node. Empty if the peer does not respond. */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
-            String peer, MemberAddress self, String clusterId) {
+            String peer, MemberAddress self, String clusterId, boolean isLinearizable) {
+        String path = queryPath("opinion", self, clusterId) + (isLinearizable ? "&linearizable=true" : "");
         return CompletableFuture.completedFuture(peer)
-                .thenCompose(
-                        address -> peers.request(address, "GET", queryPath("opinion", self, clusterId), new byte[0]))
+                .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> Optional.of(
                         response.status() == HttpServletResponse.SC_OK

@@ -72,8 +72,12 @@ public interface MemberControl {
     /** Returns the requesting node's membership status. Throws unless this node is running with a majority. */
     MajorityReport majorityReport(NodeName requester);
 
-    /** Returns what this node has recorded locally about the requesting node. Works even if the broker is stopped. */
-    PeerStartupReport peerReport(NodeName requester);
+    /**
+     * Returns what this node has recorded locally about the requesting node. Works even if the broker is stopped.
+     *
+     * @param isLinearizable whether to report a majority only after a quorum read, which may block for a few seconds
+     */
+    PeerStartupReport peerReport(NodeName requester, boolean isLinearizable);
 
     /** Reports what happened to each queue in this node's last force_boot, or when it last rejoined after one. */
     ForceBootReport forceBootReport();

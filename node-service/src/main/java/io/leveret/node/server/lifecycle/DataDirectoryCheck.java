@@ -46,6 +46,8 @@ public final class DataDirectoryCheck {
     private static final long ROUND_MILLIS = 200;
     /** How long to wait for the remaining peers once enough have responded. */
     private static final long STRAGGLER_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+    /** Shorter than the requester's timeout, so that it gets a response. */
+    private static final long QUORUM_READ_TIMEOUT_SECONDS = 3;
 
     private final NodeConfig config;
     private final ClusterJoin clusterJoin;
@@ -90,7 +92,8 @@ public final class DataDirectoryCheck {
     }
 
     private void resolveClaim(Roster local, Roster otherRoster) throws IOException {
-        PeerPoller poller = new PeerPoller(otherRoster);
+        // A peer needs an election timeout to detect a lost majority, and the reset below cannot be undone.
+        PeerPoller poller = new PeerPoller(otherRoster, /* isLinearizable= */ true);
         while (clusterJoin.files().claimAgainst(local).isPresent()) {
             poller.poll();
             Optional<PeerStartupReport> servingPeer = poller.responses().values().stream()
@@ -125,7 +128,7 @@ public final class DataDirectoryCheck {
         ProgressMark progress = identity == null
                 ? ProgressMark.NONE
                 : ProgressFile.read(config.dataDirectory()).localMarkForBoot(identity.boot());
-        PeerPoller poller = new PeerPoller(roster);
+        PeerPoller poller = new PeerPoller(roster, /* isLinearizable= */ false);
         Long quorumReachedAt = null;
         while (!isCancelled.run()) {
             boolean isComplete = poller.poll();
@@ -175,11 +178,13 @@ public final class DataDirectoryCheck {
     /** Polls the members of a cluster, with at most one request in flight per member. */
     private final class PeerPoller {
         private final Roster roster;
+        private final boolean isLinearizable;
         private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
         private final Map<NodeName, PeerStartupReport> responses = new ConcurrentHashMap<>();
 
-        PeerPoller(Roster roster) {
+        PeerPoller(Roster roster, boolean isLinearizable) {
             this.roster = roster;
+            this.isLinearizable = isLinearizable;
         }
 
         /** Queries all peers once. Returns whether every request completed, successfully or not, within the round. */
@@ -200,7 +205,7 @@ public final class DataDirectoryCheck {
                         clusterJoin
                                 .majorityFinder()
                                 .client()
-                                .fetchPeerReport(controlAddress, config.self(), roster.clusterId())
+                                .fetchPeerReport(controlAddress, config.self(), roster.clusterId(), isLinearizable)
                                 .thenAccept(response -> response.ifPresent(report -> onResponse(node, report))));
             }
         }
@@ -260,8 +265,8 @@ public final class DataDirectoryCheck {
     }
 
     /** @param store null while the process has no broker */
-    public PeerStartupReport startupReportFor(NodeName requester, @Nullable RatisMetadataStore store)
-            throws IOException {
+    public PeerStartupReport startupReportFor(
+            NodeName requester, @Nullable RatisMetadataStore store, boolean isLinearizable) throws IOException {
         Roster local = clusterJoin.storedRoster().orElse(null);
         MemberState storedState =
                 local == null ? null : directoryReset.metadataSettings().readState();
@@ -277,7 +282,10 @@ public final class DataDirectoryCheck {
         int generation = storedState.generation();
         ProgressMark seen =
                 ProgressFile.read(config.dataDirectory()).peerMarks().getOrDefault(requester, ProgressMark.NONE);
-        if (store == null || !store.hasMajority() || store.raftLeader() == null) {
+        if (store == null
+                || !store.hasMajority()
+                || store.raftLeader() == null
+                || (isLinearizable && !tryQuorumRead(store))) {
             PeerStartupReport.State state =
                     store == null ? PeerStartupReport.State.STOPPED : PeerStartupReport.State.WAITING;
             return new PeerStartupReport(local.clusterId(), generation, state, seen, false, false);
@@ -292,5 +300,13 @@ public final class DataDirectoryCheck {
                 store.cluster().isMember(requester)
                         || store.cluster().addresses().isEmpty(),
                 isVoter);
+    }
+
+    private static boolean tryQuorumRead(RatisMetadataStore store) {
+        return store.clusterUpToDate()
+                .handle((image, failure) -> failure == null)
+                .toCompletableFuture()
+                .completeOnTimeout(false, QUORUM_READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 }

@@ -163,9 +163,10 @@ public final class MemberCommands implements MemberControl {
     }
 
     @Override
-    public PeerStartupReport peerReport(NodeName requester) {
+    public PeerStartupReport peerReport(NodeName requester, boolean isLinearizable) {
         OpenBroker broker = host.broker();
-        return callUnchecked(() -> directoryCheck.startupReportFor(requester, broker == null ? null : broker.store()));
+        return callUnchecked(() ->
+                directoryCheck.startupReportFor(requester, broker == null ? null : broker.store(), isLinearizable));
     }
 
     @Override

@@ -126,37 +126,38 @@ class DiskRecoveryTest extends WholeNodesTest {
     }
 
     @Test
-    void aNodeThatFormedItsOwnClusterIsClaimedBeforeItIsMarkedDown() throws Exception {
-        ErrorLines.expect("serves another cluster");
-        // Alone, b cannot mark a as down, and does not pause until the tick time has elapsed.
-        a = new Node("a", Map.of("LEVERET_NET_TICKTIME", "300"));
-        b = new Node("b", Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_JOIN", a.address.control()));
-        atOnce(NodeProcess::startBroker, a, b);
-        a.kill();
-        FileTree.delete(a.data());
-        a.revived().server.close();
-        a.process.startBroker();
-
-        a.listen();
-        a.awaitStatus("starting", "a majority of [a, b], which count this node as a member");
-        assertThat(b.store().hasMajority()).isTrue();
-        assertThat(b.store().cluster().isLive(a.address.name())).isTrue();
+    void aNodeWaitsForAClusterThatClaimsItUntilAnOperatorDecides() throws Exception {
+        wipeFirstOfTwoAndAwaitClaim(Map.of());
+        forceBootWithOwnMessages();
     }
 
     @Test
-    void aNodeWaitsForAClusterThatClaimsItUntilAnOperatorDecides() throws Exception {
+    void aPeerThatHasNotDetectedItsLostMajorityStopsTheNodeWithoutResettingIt() throws Exception {
+        // Neither the pause timer nor the election timer of b expires during the test.
+        wipeFirstOfTwoAndAwaitClaim(Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_ELECTION_TIMEOUT_SECONDS", "120"));
+        assertThat(b.store().hasMajority()).isTrue();
+        assertThat(b.store().cluster().isLive(a.address.name())).isTrue();
+        forceBootWithOwnMessages();
+    }
+
+    private void wipeFirstOfTwoAndAwaitClaim(Map<String, String> peerSettings) throws Exception {
         ErrorLines.expect("serves another cluster");
         a = new Node("a", Map.of());
-        b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
+        b = new Node("b", peerSettings);
+        b.environment.put("LEVERET_JOIN", a.address.control());
+        b.configureAgain();
         atOnce(NodeProcess::startBroker, a, b);
         a.kill();
         FileTree.delete(a.data());
-        a.revived().server.close();
+        a.process = a.newProcess();
         a.process.startBroker();
         a.fill("own");
 
         a.listen();
         a.awaitStatus("starting", "a majority of [a, b], which count this node as a member");
+    }
+
+    private void forceBootWithOwnMessages() throws Exception {
         a.process.stopBroker();
         a.process.forceBoot();
         try (LoggedLines log = new LoggedLines()) {

@@ -44,10 +44,7 @@ public final class NodeResource {
                         "GET",
                         "node/process/standing/{node}",
                         request -> handlePeerQuery(request, MemberControl::majorityReport))
-                .addForOperator(
-                        "GET",
-                        "node/process/opinion/{node}",
-                        request -> handlePeerQuery(request, MemberControl::peerReport))
+                .addForOperator("GET", "node/process/opinion/{node}", this::peerReport)
                 .add("GET", DiscoveryClient.PATH, this::handleDiscovery)
                 .add("POST", "node/process/reset", request -> reset(resetMode(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.ResetMode.FORCED))
@@ -119,6 +116,10 @@ public final class NodeResource {
             }
             return HandlerResponse.ok(query.apply(member, requester));
         });
+    }
+
+    private HandlerResponse peerReport(ControlRequest request) {
+        return handlePeerQuery(request, (member, node) -> member.peerReport(node, request.flag("linearizable")));
     }
 
     private HandlerResponse forceBootReport() {
