@@ -15,6 +15,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.cluster.progress.ProgressFile;
 import io.leveret.node.control.spi.MemberControl.ResetMode;
 import io.leveret.node.runtime.FileTree;
@@ -135,6 +136,8 @@ class DiskRecoveryTest extends WholeNodesTest {
     void aPeerThatHasNotDetectedItsLostMajorityStopsTheNodeWithoutResettingIt() throws Exception {
         // Neither the pause timer nor the election timer of b expires during the test.
         wipeFirstOfTwoAndAwaitClaim(Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_ELECTION_TIMEOUT_SECONDS", "120"));
+        PeerStartupReport report = b.process.memberControl().peerReport(a.address.name(), /* isLinearizable= */ true);
+        assertThat(report.state()).isEqualTo(PeerStartupReport.State.WAITING);
         assertThat(b.store().hasMajority()).isTrue();
         assertThat(b.store().cluster().isLive(a.address.name())).isTrue();
         forceBootWithOwnMessages();
@@ -159,8 +162,8 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     private void forceBootWithOwnMessages() throws Exception {
         a.process.stopBroker();
-        a.process.forceBoot();
         try (LoggedLines log = new LoggedLines()) {
+            a.process.forceBoot();
             a.process.startBroker();
             log.await("b counts this node as a member, but this node serves another cluster");
         }
