@@ -8,7 +8,6 @@ import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.ControlApi;
 import io.leveret.system.harness.Lab;
-import io.leveret.system.harness.Schedule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,14 +16,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Two nodes cannot reach each other, but both reach the Raft leader, so the metadata records all three as live. */
 @Tag("faults")
-@ResourceLock(Schedule.LAB)
+@Isolated("expects no failover or election, but CPU contention can stall a node long enough for both")
 class PartialPartitionIT {
     private static final List<Integer> NODES = List.of(1, 2, 3);
 
