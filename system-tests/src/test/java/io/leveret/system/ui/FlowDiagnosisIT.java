@@ -145,8 +145,8 @@ class FlowDiagnosisIT {
             for (String type : TYPES) {
                 String queue = problem.getKey() + "." + type;
                 String kind = problem.getValue();
-                assertThat(operator.links("#diagnoses tr[data-kind=" + kind + "] th a"))
-                        .anyMatch(link -> link.contains(queue));
+                // The page caches diagnoses and the API does not, so a row may appear only with the next refresh.
+                operator.reads("#diagnoses tr[data-kind=" + kind + "] th a[href$='/" + queue + "']", queue);
                 assertThat(cluster.get("/api/queues/%2F/" + queue)
                                 .at("/diagnosis/kind")
                                 .asString())
