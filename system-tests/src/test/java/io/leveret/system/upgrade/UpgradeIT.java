@@ -40,7 +40,9 @@ class UpgradeIT {
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
 
-    private static final List<String> FLAGS_AFTER_1_1 = List.of(
+    private static final List<String> FLAGS_AFTER_1_2 = List.of();
+    private static final List<String> FLAGS_AFTER_1_1 = concat(
+            FLAGS_AFTER_1_2,
             "publish_linger",
             "consumer_claims",
             "delayed_retry",
@@ -97,6 +99,12 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
+        goForthAndBackUnderLoad(FLAGS_AFTER_1_2);
+    }
+
+    @Test
+    void fromFormatFour() throws Exception {
+        start(Release.of("1.1.0"));
         goForthAndBackUnderLoad(FLAGS_AFTER_1_1);
     }
 
@@ -240,9 +248,13 @@ class UpgradeIT {
                     .contains(Cluster.name(3))
                     .doesNotContain(Cluster.name(2));
         }
-        assertThat(cluster.ctl(1, "enable_vhost_deletion_protection", "/").err())
-                .contains("vhost_protection is disabled");
-        assertThat(cluster.ctl(1, "pause_queue", QUORUM).err()).contains("queue_pause is disabled");
+        if (newFlags.contains("vhost_protection")) {
+            assertThat(cluster.ctl(1, "enable_vhost_deletion_protection", "/").err())
+                    .contains("vhost_protection is disabled");
+        }
+        if (newFlags.contains("queue_pause")) {
+            assertThat(cluster.ctl(1, "pause_queue", QUORUM).err()).contains("queue_pause is disabled");
+        }
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);
