@@ -89,9 +89,6 @@ final class RoutingRound {
         plan.fault().strike(scene, this::awaitHealthy);
         scene.crashed().forEach(node -> problems.add("rabbit" + node + " ended by itself"));
         long ended = System.nanoTime();
-        if (plan.fault() == RoutingFault.ROLLING_UPGRADE) {
-            history.onUpgradeEnd(ended);
-        }
         if (plan.fault() == RoutingFault.KILL_ALL) {
             history.onOutage(struck, ended);
         } else {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * {@code bind-ok} is delivered to the bound queue, whichever other queues received it. If the consumer rejects it, it is then
  * delivered to the dead-letter queue.
  *
- * <p>The only excuses are {@link #mayBeUnbound}, {@link #mayBeLostInOutage} and {@link #mayBeEarlyBindOk}. Queue expiry is not one: a
+ * <p>The only excuses are {@link #mayBeUnbound} and {@link #mayBeLostInOutage}. Queue expiry is not one: a
  * round sets {@code x-expires} longer than its fault can leave a queue without a consumer.
  *
  * <p>Callers pass all times, as values of {@link System#nanoTime}. Thread-safe.
@@ -80,7 +80,6 @@ public final class RoutingHistory {
     private final Map<Copy, Integer> deadLetters = new HashMap<>();
 
     private final List<Outage> outages = new ArrayList<>();
-    private long upgradeEnd = Long.MIN_VALUE;
 
     synchronized Request<Binding> onBind(Binding binding, String client, long now) {
         Request<Binding> request = new Request<>(binding, client, now);
@@ -117,11 +116,6 @@ public final class RoutingHistory {
         outages.add(new Outage(from, to));
     }
 
-    /** Records that nodes of the last release may have served clients until this time. */
-    public synchronized void onUpgradeEnd(long now) {
-        upgradeEnd = now;
-    }
-
     /**
      * Excuse: an unbind may have taken effect between the bind and the routing of the message. A broker may route a message at any
      * time until it confirms it.
@@ -137,18 +131,6 @@ public final class RoutingHistory {
                 && outages.stream().anyMatch(outage -> bind.sent < outage.to && outage.from < publish.acknowledged);
     }
 
-    /**
-     * Excuse, only until the end of an upgrade: a node of 1.1.0 acknowledges a binding that it already has without waiting for the other
-     * nodes. So its {@code bind-ok} promises nothing while another client's identical bind is in flight.
-     */
-    private boolean mayBeEarlyBindOk(Request<Binding> bind, Request<Route> publish) {
-        return bind.sent < upgradeEnd
-                && binds.stream()
-                        .anyMatch(other -> other.sent < bind.acknowledged
-                                && other.acknowledged > publish.sent
-                                && other.subject.equals(bind.subject));
-    }
-
     private Collection<Obligation> obligations() {
         Map<Route, List<Request<Binding>>> matching = new HashMap<>();
         Map<Copy, Obligation> obligations = new LinkedHashMap<>();
@@ -159,8 +141,7 @@ public final class RoutingHistory {
             for (Request<Binding> bind : matching.computeIfAbsent(publish.subject, this::bindsMatching)) {
                 if (bind.acknowledged < publish.sent
                         && !mayBeUnbound(bind, publish)
-                        && !mayBeLostInOutage(bind, publish)
-                        && !mayBeEarlyBindOk(bind, publish)) {
+                        && !mayBeLostInOutage(bind, publish)) {
                     obligations.computeIfAbsent(
                             new Copy(id, bind.subject.queue()), copy -> new Obligation(copy, publish, bind));
                 }

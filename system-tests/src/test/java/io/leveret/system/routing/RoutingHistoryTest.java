@@ -60,21 +60,6 @@ class RoutingHistoryTest {
     }
 
     @Test
-    void untilAnUpgradeEndsTheLastBindOkOfTwoClientsCounts() {
-        bind(BINDING, 1, 9);
-        bind(BINDING, 2, 3);
-        publish("excused", BINDING, 4, 5);
-        history.onUpgradeEnd(20);
-        assertThat(lost()).isZero();
-
-        publish("after both", BINDING, 10, 11);
-        bind(TRANSIENT, 21, 29);
-        bind(TRANSIENT, 22, 23);
-        publish("after the upgrade", TRANSIENT, 24, 25);
-        assertThat(lost()).isEqualTo(2);
-    }
-
-    @Test
     void anUnbindExcusesOnlyMessagesThatWereConfirmedAfterItWasSent() {
         bind(BINDING, 1, 2);
         publish("before", BINDING, 3, 4);
