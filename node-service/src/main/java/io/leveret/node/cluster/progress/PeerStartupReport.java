@@ -20,7 +20,7 @@ public record PeerStartupReport(
         STOPPED,
         /** The responder's broker is running without a majority. */
         WAITING,
-        /** The responder has a majority, so its metadata is up to date. */
+        /** The responder has a majority. Unless the request was linearizable, it may have just lost it. */
         SERVING
     }
 
