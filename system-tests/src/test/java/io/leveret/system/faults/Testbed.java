@@ -3,6 +3,7 @@ package io.leveret.system.faults;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Lab;
+import io.leveret.system.harness.Programs;
 import io.leveret.system.harness.Release;
 import io.leveret.system.harness.Requirement;
 import java.io.IOException;
@@ -35,6 +36,8 @@ final class Testbed {
     /** Starts a cluster of the last release, whose nodes run this checkout after their next start. */
     void startBeforeUpgrade() throws IOException, InterruptedException {
         reset(Broker.LEVERET);
+        // Preparing the build on first use would keep a node down for so long that its clients' queues expire.
+        Programs.node(BrokerCluster.HOME);
         Cluster released = Broker.startLeveret(lab(), Release.last().build());
         released.useProgramsOf(BrokerCluster.HOME);
         cluster = released;
