@@ -227,6 +227,6 @@ public record ComponentSettings(
                 defaults.tickNanos(),
                 defaults.failureBackoffNanos(),
                 config.autoDeleteGrace().toNanos(),
-                config.publishDeadline().toNanos());
+                config.publishDeadline().toNanos(), defaults.limits());
     }
 }

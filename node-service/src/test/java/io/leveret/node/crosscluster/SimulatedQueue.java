@@ -2,6 +2,7 @@ package io.leveret.node.crosscluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -78,7 +79,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
             queue = new QueueLeader(
                     new LeaderDependencies(
                             executor,
-                            executor,
+                            executor, BatchLimits.DEFAULT,
                             state.queue(),
                             core::append,
                             this::read,

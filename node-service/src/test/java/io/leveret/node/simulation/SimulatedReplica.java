@@ -1,5 +1,6 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -130,7 +131,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         queue = new QueueLeader(
                 new LeaderDependencies(
                         node.executor,
-                        node.executor,
+                        node.executor, BatchLimits.DEFAULT,
                         state.queue(),
                         event -> append(core, event),
                         this,

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.runtime.HeapBudget;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * @param failureBackoffNanos how long a replica stays out of service after a failure; doubles per failure
  * @param autoDeleteGraceNanos how long an auto-delete queue awaits consumers after a switchover, promotion or pause
  * @param publishDeadlineNanos the time after which the publisher's node nacks an unconfirmed publish
+ * @param limits the batch sizes and windows of the leaders
  */
 public record ReplicationSettings(
         long mirrorDeadlineNanos,
@@ -21,7 +23,7 @@ public record ReplicationSettings(
         long tickNanos,
         long failureBackoffNanos,
         long autoDeleteGraceNanos,
-        long publishDeadlineNanos) {
+        long publishDeadlineNanos, BatchLimits limits) {
     /** Returns the default settings for the heap size of this process. */
     public static ReplicationSettings defaults() {
         return new ReplicationSettings(
@@ -31,6 +33,6 @@ public record ReplicationSettings(
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),
                 TimeUnit.SECONDS.toNanos(60),
-                TimeUnit.SECONDS.toNanos(20));
+                TimeUnit.SECONDS.toNanos(20), BatchLimits.DEFAULT);
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
@@ -76,7 +77,7 @@ public final class MemoryQueue implements QueueHandle {
         leader = new QueueLeader(
                 new LeaderDependencies(
                         executor,
-                        clock,
+                        clock, BatchLimits.DEFAULT,
                         state,
                         event -> {
                             MessageId id = new MessageId(1, ++index);

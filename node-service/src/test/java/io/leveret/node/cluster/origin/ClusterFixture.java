@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
@@ -200,7 +201,7 @@ final class ClusterFixture implements AutoCloseable {
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
                             AUTO_DELETE_GRACE.toNanos(),
-                            TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis)),
+                            TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis), BatchLimits.DEFAULT),
                     NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads messages from the journal when their bodies are not in memory. */
 public interface BodyReader {
     /**
-     * Reads up to {@link ReadAhead#MAX_READ_MESSAGES} messages asynchronously. The callback runs later, on the queue's
+     * Reads a batch of messages asynchronously. The callback runs later, on the queue's
      * executor. A corrupt record is fetched from another replica instead.
      */
     void read(List<Request> requests, BodyCallback callback);

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
@@ -20,18 +21,15 @@ import org.jspecify.annotations.Nullable;
  * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets drop ids
  * </pre>
  *
- * At most {@link #MAX_IN_FLIGHT} messages are in flight, with memory reserved from the {@link MessagePool} before a
+ * A limited number of messages are in flight, with memory reserved from the {@link MessagePool} before a
  * body is read or sent. Expiry and max-length drops pause at {@link #MAX_WAITING} waiting messages. Deliveries pause at
  * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Dead letters that make no progress are
  * charged to the {@link Use#STALLED} quota instead if other queues are waiting for memory.
  */
 final class DeadLetterForwarder {
-    static final int MAX_IN_FLIGHT = 256;
     static final int MAX_WAITING = 1024;
     /** Maximum backlog of messages rejected by consumers. At two small objects each, that is a few megabytes. */
     static final int MAX_REJECTED = 1 << 16;
-    /** Maximum number of refused publishes (reject-publish-dlx) being dead-lettered at a time. The rest are dropped. */
-    static final int MAX_REFUSED = 4096;
 
     /** One dead letter up to this size may always be in flight, even if other queues have exhausted the memory pool. */
     private static final int GUARANTEED_BYTES = 4 << 10;
@@ -42,6 +40,7 @@ final class DeadLetterForwarder {
     private static final int MAX_THROTTLED_CHECKS = 5;
 
     private final SerialExecutor executor;
+    private final BatchLimits limits;
     private final MessagePool pool;
     private final MessagePool.Share memory;
     private final MessagePool.Share stalledMemory;
@@ -89,20 +88,16 @@ final class DeadLetterForwarder {
 
     /** {@code onProgress} runs when a dead letter is committed or read from disk, or memory becomes available. */
     DeadLetterForwarder(
-            SerialExecutor executor,
-            LiveMessages live,
-            BodyReader reader,
-            DeadLetterSink sink,
-            MessagePool pool,
+LeaderDependencies deps,
             SettleBatch settleBatch,
             Runnable onProgress) {
-        this.executor = executor;
-        this.pool = pool;
+        this.executor = deps.executor(); this.limits = deps.limits();
+        this.pool = deps.memory().pool();
         this.memory = pool.share(Use.DEAD_LETTERS);
         this.stalledMemory = pool.share(Use.STALLED);
-        this.live = live;
-        this.reader = reader;
-        this.sink = sink;
+        this.live = deps.state().live();
+        this.reader = deps.reader();
+        this.sink = deps.deadLetterSink();
         this.settleBatch = settleBatch;
         this.onProgress = onProgress;
     }
@@ -136,7 +131,7 @@ final class DeadLetterForwarder {
      */
     void sendRefusedPublish(Message message) {
         int bytes = message.memoryBytes();
-        if (inFlightRefused < MAX_REFUSED && tryReserveRefused(bytes)) {
+        if (inFlightRefused < limits.refusedInFlight() && tryReserveRefused(bytes)) {
             inFlightRefused++;
             sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, 0, () -> onRefusedCommitted(bytes));
         } else {
@@ -187,7 +182,7 @@ final class DeadLetterForwarder {
     void sendWaiting() {
         List<ReservedDeadLetter> batch = new ArrayList<>();
         List<BodyReader.Request> requests = new ArrayList<>();
-        while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < MAX_IN_FLIGHT) {
+        while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < limits.deadLettersInFlight()) {
             LiveMessage entry = live.get(waiting.element().id());
             if (entry == null) {
                 waiting.remove();

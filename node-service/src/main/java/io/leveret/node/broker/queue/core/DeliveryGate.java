@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.runtime.Cancellable;
@@ -21,14 +22,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the queue's executor.
  */
 final class DeliveryGate {
-    /** The maximum number of ready messages that a limited reservation covers. */
-    static final int MAX_RESERVED = 1 << 16;
-
     static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final MessageId UNLIMITED = MessageId.LAST;
 
     private final SerialExecutor executor;
+    private final BatchLimits limits;
     private final QueueState state;
     private final QueueLog log;
     private final ReadySet readySet;
@@ -61,9 +60,9 @@ final class DeliveryGate {
         RESERVATION
     }
 
-    /** @param demand returns how many messages the consumers could take now, up to {@link #MAX_RESERVED} */
+    /** @param demand returns how many messages the consumers could take now */
     DeliveryGate(LeaderDependencies deps, ReadySet readySet, IntSupplier demand) {
-        this.executor = deps.executor();
+        this.executor = deps.executor(); this.limits = deps.limits();
         this.state = deps.state();
         this.log = deps.log();
         this.readySet = readySet;
@@ -118,7 +117,7 @@ final class DeliveryGate {
             highestDelivered.moveTo(epoch, index);
             if (isReserving) {
                 credit = Math.max(0, credit - 1);
-                recentDeliveries = Math.min(MAX_RESERVED, recentDeliveries + 1);
+                recentDeliveries = Math.min(limits.reservedDeliveries(), recentDeliveries + 1);
             }
         }
     }
@@ -167,7 +166,7 @@ final class DeliveryGate {
     }
 
     private int wantedCount() {
-        return Math.min(MAX_RESERVED, demand.getAsInt() + lookahead);
+        return Math.min(limits.reservedDeliveries(), demand.getAsInt() + lookahead);
     }
 
     /** Returns the reservation that covers the next ready messages, and makes their number the credit. */

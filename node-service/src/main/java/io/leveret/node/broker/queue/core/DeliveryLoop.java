@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueUnavailableException;
@@ -17,18 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Delivers a queue's messages in <em>turns</em>. Each turn releases due retries, expires messages, delivers, enforces
  * the length limits, and logs the settlements. It runs at the end of the event loop batch that made it necessary.
  *
- * <p>A turn makes at most {@link #MAX_DELIVERIES_PER_TURN} deliveries; the next turn yields to the executor's other
+ * <p>A turn makes at most {@link BatchLimits#deliveriesPerTurn} deliveries; the next turn yields to the executor's other
  * tasks. Messages are delivered in id order, so a turn stops at a message that is waiting for {@link ReadAhead} or the
  * {@link DeliveryGate}. Owned by the queue's executor.
  */
 final class DeliveryLoop {
-    /** Maximum deliveries before yielding the event loop to other queues and sockets. About 1 ms of work. */
-    static final int MAX_DELIVERIES_PER_TURN = 512;
 
     private static final String LEADER_CHANGED = "the queue's leader has changed";
 
     private final SerialExecutor executor;
     private final NodeClock clock;
+    private final BatchLimits limits;
     private final ReadySet readySet;
     private final ReadAhead readAhead;
     private final SettleBatch settleBatch;
@@ -57,7 +57,7 @@ final class DeliveryLoop {
 
     DeliveryLoop(LeaderDependencies deps, LeaderComponents components) {
         executor = deps.executor();
-        clock = deps.clock();
+        clock = deps.clock(); limits = deps.limits();
         readySet = components.readySet;
         readAhead = components.readAhead;
         settleBatch = components.settleBatch;
@@ -110,7 +110,7 @@ final class DeliveryLoop {
     /** Returns about how many messages the consumers and pending gets could take now. */
     int demandCount() {
         return pendingGets.size()
-                + (consumers.isPaused() ? 0 : consumers.scheduler().capacity(DeliveryGate.MAX_RESERVED));
+                + (consumers.isPaused() ? 0 : consumers.scheduler().capacity(limits.reservedDeliveries()));
     }
 
     CompletionStage<Long> get(SubscriptionState subscription) {
@@ -241,13 +241,13 @@ final class DeliveryLoop {
             serveGets();
         }
         int deliveryCount = 0;
-        while (deliveryCount < MAX_DELIVERIES_PER_TURN && deliverOne()) {
+        while (deliveryCount < limits.deliveriesPerTurn() && deliverOne()) {
             deliveryCount++;
         }
         if (deliveryCount > 0 && readySet.hasFirst()) {
             readAhead.prefetch(readySet.first());
         }
-        return deliveryCount == MAX_DELIVERIES_PER_TURN;
+        return deliveryCount == limits.deliveriesPerTurn();
     }
 
     private boolean deliverOne() {

@@ -28,16 +28,10 @@ final class LeaderComponents {
         LiveMessages live = deps.state().live();
         MessageId lastInherited = deps.inheritance().lastId();
         readySet = new ReadySet(live, lastInherited, deps.inheritance().deliveredIds());
-        readAhead = new ReadAhead(executor, live, deps.reader(), deps.memory(), scheduleTurn);
+        readAhead = new ReadAhead(executor, deps.limits(), live, deps.reader(), deps.memory(), scheduleTurn);
         settleBatch = new SettleBatch(deps.log());
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
-        deadLetters = new DeadLetterForwarder(
-                executor,
-                live,
-                deps.reader(),
-                deps.deadLetterSink(),
-                deps.memory().pool(),
-                settleBatch,
+        deadLetters = new DeadLetterForwarder(deps, settleBatch,
                 scheduleTurn);
         remover = new MessageRemover(deps, readySet, settleBatch, deadLetters, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());

@@ -1,12 +1,13 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /** The dependencies and initial state of a {@link QueueLeader}. */
 public record LeaderDependencies(
         SerialExecutor executor,
-        NodeClock clock,
+        NodeClock clock, BatchLimits limits,
         QueueState state,
         QueueLog log,
         BodyReader reader,

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.DelayHeader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -18,10 +19,8 @@ import java.util.List;
  * can still be delivered.
  */
 final class MessageRemover {
-    /** Maximum messages expired or dropped per turn of the delivery loop, so that other queues are not starved. */
-    private static final int MAX_REMOVALS_PER_TURN = 1024;
-
     private final NodeClock clock;
+    private final BatchLimits limits;
     private final QueueState state;
     private final ReadySet readySet;
     private final SettleBatch settleBatch;
@@ -39,7 +38,7 @@ final class MessageRemover {
             DeadLetterForwarder deadLetters,
             QueueSettings settings,
             Runnable scheduleTurn) {
-        this.clock = deps.clock();
+        this.clock = deps.clock(); this.limits = deps.limits();
         this.state = deps.state();
         this.readySet = readySet;
         this.settleBatch = settleBatch;
@@ -122,13 +121,13 @@ final class MessageRemover {
 
     /**
      * Removes expired messages from the head or, in a delay queue, from anywhere. If {@code isBeforeDelivery}, keeps
-     * new messages that have had no delivery attempt. Returns true if it stopped at {@link #MAX_REMOVALS_PER_TURN}.
+     * new messages that have had no delivery attempt. Returns true if it stopped at the limit per turn.
      */
     boolean expire(boolean isBeforeDelivery) {
         if (settings.isDelayQueue()) {
-            return !deadLetters.isFull() && expireDue() == MAX_REMOVALS_PER_TURN;
+            return !deadLetters.isFull() && expireDue() == limits.removalsPerTurn();
         }
-        int remaining = MAX_REMOVALS_PER_TURN;
+        int remaining = limits.removalsPerTurn();
         while (remaining > 0
                 && !deadLetters.isFull()
                 && readySet.hasFirst()
@@ -142,7 +141,7 @@ final class MessageRemover {
     }
 
     private int expireDue() {
-        List<MessageId> due = readySet.deadlineScanner().takeDue(clock.currentTimeMillis(), MAX_REMOVALS_PER_TURN);
+        List<MessageId> due = readySet.deadlineScanner().takeDue(clock.currentTimeMillis(), limits.removalsPerTurn());
         due.forEach(id -> removeOrDeadLetter(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED));
         return due.size();
     }
@@ -176,7 +175,7 @@ final class MessageRemover {
 
     /** Drops head messages while the queue is too long. Returns true if it stopped at the removal limit. */
     boolean dropHead() {
-        int remaining = MAX_REMOVALS_PER_TURN;
+        int remaining = limits.removalsPerTurn();
         while (remaining > 0
                 && settings.overflow() == QueueSettings.Overflow.DROP_HEAD
                 && isTooLong()

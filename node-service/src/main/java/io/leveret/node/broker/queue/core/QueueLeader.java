@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueLeader {
     private final SerialExecutor executor;
+    private final BatchLimits limits;
     private final QueueState state;
     private final LiveMessages live;
     private final QueueLog log;
@@ -57,7 +59,7 @@ public final class QueueLeader {
     private QueueSettings settings;
 
     public QueueLeader(LeaderDependencies deps, QueueSettings settings) {
-        executor = deps.executor();
+        executor = deps.executor(); limits = deps.limits();
         state = deps.state();
         live = state.live();
         log = deps.log();
@@ -244,7 +246,7 @@ public final class QueueLeader {
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options, @Nullable Claim claim) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
-        SubscriptionState subscription = new SubscriptionState(subscriptionHandler, executor, subscriber, options);
+        SubscriptionState subscription = new SubscriptionState(subscriptionHandler, executor, subscriber, options, limits.deliveriesInFlight());
         consumers.add(subscription);
         components.flow.onSubscribed(subscription);
         if (claim != null) {

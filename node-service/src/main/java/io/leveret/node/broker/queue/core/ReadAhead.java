@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.DeliveryMemory.Reservation;
@@ -13,16 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Loads the bodies for upcoming deliveries. Reserves {@link DeliveryMemory} before reading them from disk, and before
  * delivering a large in-memory message. The memory is released when the subscriber has received the message.
  *
- * <p>Only one read is in flight at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES}
- * bytes, or of one larger message. The next read starts when half of the previous one is delivered. Undelivered bodies
- * are evicted after a second, or sooner if another queue is waiting for the memory.
+ * <p>Only one read is in flight at a time, of at most {@link BatchLimits#messagesPerRead} messages and
+ * {@link #MAX_READ_BYTES} bytes, or of one larger message. The next read starts when half of the previous one is
+ * delivered. Undelivered bodies are evicted after a second, or sooner if another queue is waiting for the memory.
  *
  * <p>Owned by the queue's executor.
  */
 final class ReadAhead {
-    /** Maximum number of messages per read. */
-    static final int MAX_READ_MESSAGES = 256;
-
     static final long MAX_READ_BYTES = 1 << 20;
     /** Maximum number of in-memory messages to skip when searching for one that is only on disk. */
     private static final int MAX_SKIPPED_MESSAGES = 1024;
@@ -33,6 +31,7 @@ final class ReadAhead {
     private static final int MAX_IDLE_CHECKS = 10;
 
     private final SerialExecutor executor;
+    private final BatchLimits limits;
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeliveryMemory memory;
@@ -53,15 +52,15 @@ final class ReadAhead {
     private boolean isReading;
     private boolean isClosed;
     /** Messages to fetch in the next disk read. Doubles with each read; shrinks when bodies are evicted unused. */
-    private int messagesPerRead = MAX_READ_MESSAGES;
+    private int messagesPerRead;
 
     private int deliveredSinceRead;
     private int idleChecks;
     private boolean isIdleCheckScheduled;
 
     /** {@code wakeup} resumes deliveries. It runs when a disk read completes or memory becomes available. */
-    ReadAhead(SerialExecutor executor, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
-        this.executor = executor;
+    ReadAhead(SerialExecutor executor, BatchLimits limits, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
+        this.executor = executor; this.limits = limits; this.messagesPerRead = limits.messagesPerRead();
         this.live = live;
         this.reader = reader;
         this.memory = memory;
@@ -178,7 +177,7 @@ final class ReadAhead {
             live.skip(readCursor);
         }
         reservation.setBytes(bytes);
-        messagesPerRead = Math.min(MAX_READ_MESSAGES, 2 * messagesPerRead);
+        messagesPerRead = Math.min(limits.messagesPerRead(), 2 * messagesPerRead);
         isReading = true;
         reader.read(requests, messages -> onRead(requests, messages, reservation));
     }
@@ -289,7 +288,7 @@ final class ReadAhead {
     private void evict() {
         if (live.readBackCount() > 0) {
             loadedIds.stream().filter(live::isReadBack).forEach(live::detach);
-            messagesPerRead = Math.max(1, Math.min(MAX_READ_MESSAGES, deliveredSinceRead));
+            messagesPerRead = Math.max(1, Math.min(limits.messagesPerRead(), deliveredSinceRead));
             readCursor.moveTo(0, 0);
         }
         loadedIds.clear();

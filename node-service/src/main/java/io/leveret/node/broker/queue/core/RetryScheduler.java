@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -18,12 +19,10 @@ import org.jspecify.annotations.Nullable;
  * That is rebuilt when most of its entries are stale. Owned by the queue's executor.
  */
 final class RetryScheduler {
-    /** Maximum messages released per turn of the delivery loop, so that other queues are not starved. */
-    private static final int MAX_RELEASES_PER_TURN = 1024;
-
     private static final int MIN_ENTRIES_TO_REBUILD = 64;
 
     private final NodeClock clock;
+    private final BatchLimits limits;
     private final QueueState state;
     private final LiveMessages live;
     private final ReadySet readySet;
@@ -45,7 +44,7 @@ final class RetryScheduler {
             MessageRemover remover,
             DeliveryCounter deliveryCounter,
             Runnable scheduleTurn) {
-        this.clock = deps.clock();
+        this.clock = deps.clock(); this.limits = deps.limits();
         this.state = deps.state();
         this.live = state.live();
         this.readySet = readySet;
@@ -124,13 +123,13 @@ final class RetryScheduler {
         }
     }
 
-    /** Makes the due messages ready. Returns true if it stopped at {@link #MAX_RELEASES_PER_TURN}. */
+    /** Makes the due messages ready. Returns true if it stopped at the limit per turn. */
     boolean releaseDue() {
         if (schedule.size() == 0) {
             return false;
         }
         long now = clock.currentTimeMillis();
-        for (int remaining = MAX_RELEASES_PER_TURN; remaining > 0; remaining--) {
+        for (int remaining = limits.releasesPerTurn(); remaining > 0; remaining--) {
             if (schedule.size() == 0 || schedule.firstDueAtMillis() > now) {
                 timer.scheduleAt(schedule.size() == 0 ? LiveMessage.NEVER : schedule.firstDueAtMillis());
                 return false;

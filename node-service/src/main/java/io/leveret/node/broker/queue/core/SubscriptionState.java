@@ -17,17 +17,11 @@ import org.jspecify.annotations.Nullable;
  *   └──────────────────────────── close ─────────────────────────────┘
  * </pre>
  *
- * The prefetch, if set, limits the unsettled deliveries. At most {@link #MAX_IN_FLIGHT} messages and about
+ * The prefetch, if set, limits the unsettled deliveries. At most {@link #maxInFlight} messages and about
  * {@link #MAX_IN_FLIGHT_BYTES} bytes are in flight to another executor, so that a slow receiver is not flooded. A
  * subscriber on the queue's own executor is limited by its isWritable instead. Owned by the queue's executor.
  */
 final class SubscriptionState implements LeaderSubscription {
-    /**
-     * Maximum number of deliveries in flight to another executor. Equals a connection's limit on unconfirmed publishes,
-     * because that many may arrive before a busy event loop acknowledges a batch of deliveries. With a lower limit, a
-     * fast publisher would starve the consumers.
-     */
-    static final int MAX_IN_FLIGHT = 8192;
     /** Maximum bytes in flight, about the size of a few socket buffers. */
     static final long MAX_IN_FLIGHT_BYTES = 2 << 20;
 
@@ -37,6 +31,7 @@ final class SubscriptionState implements LeaderSubscription {
     private final SubscriptionOptions options;
     private final boolean isSameLoop;
     private final int priority;
+    private final int maxInFlight;
     private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
     private final AckHistory acks = new AckHistory();
 
@@ -83,11 +78,11 @@ final class SubscriptionState implements LeaderSubscription {
         long requeueCount(long epoch, long index);
     }
 
-    SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options) {
+    SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options, int maxInFlight) {
         this.owner = owner;
         this.queueExecutor = queueExecutor;
         this.subscriber = subscriber;
-        this.options = options;
+        this.options = options; this.maxInFlight = maxInFlight;
         isSameLoop = subscriber.executor().loop() == queueExecutor.loop();
         sendsMessageIds = subscriber.needsMessageIds() && !options.isNoAck();
         Object requestedPriority = options.arguments().get("x-priority");
@@ -158,7 +153,7 @@ final class SubscriptionState implements LeaderSubscription {
     /** Returns about how many deliveries the subscriber can take now. */
     int capacity() {
         int limit =
-                options.prefetch() == 0 || options.isNoAck() ? MAX_IN_FLIGHT : options.prefetch() - unsettled.count();
+                options.prefetch() == 0 || options.isNoAck() ? maxInFlight : options.prefetch() - unsettled.count();
         return canTake() ? Math.min(limit, maxUnsettled == 0 ? limit : maxUnsettled - unsettled.count()) : 0;
     }
 
@@ -170,7 +165,7 @@ final class SubscriptionState implements LeaderSubscription {
                 && !options.isPassive()
                 && (options.prefetch() == 0 || options.isNoAck() || unsettled.count() < options.prefetch())
                 && (maxUnsettled == 0 || unsettled.count() < maxUnsettled)
-                && inFlight < MAX_IN_FLIGHT
+                && inFlight < maxInFlight
                 && inFlightBytes < MAX_IN_FLIGHT_BYTES
                 && subscriber.isWritable();
     }

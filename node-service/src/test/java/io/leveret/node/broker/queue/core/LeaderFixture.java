@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -102,7 +103,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         };
         leader = new QueueLeader(
                 new LeaderDependencies(
-                        loop, loop, state, this, this, memory, sink, keyMemory, Inheritance.unknown(last), this),
+                        loop, loop, BatchLimits.DEFAULT, state, this, this, memory, sink, keyMemory, Inheritance.unknown(last), this),
                 settings);
     }
 

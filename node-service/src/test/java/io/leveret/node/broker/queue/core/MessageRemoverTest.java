@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import static io.leveret.node.broker.queue.core.LeaderFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
@@ -208,7 +209,7 @@ class MessageRemoverTest {
         queue.loop.inside(queue::fsync);
         queue.detachAll();
         queue.loop.advanceMillis(50);
-        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.MAX_IN_FLIGHT);
+        assertThat(queue.deadLetters).hasSize(BatchLimits.DEFAULT.deadLettersInFlight());
         assertThat(queue.state.live().readyCount()).isGreaterThan(1000);
         for (int i = 0; i < 100 && queue.state.live().count() > 0; i++) {
             queue.inside(() -> {
@@ -323,11 +324,11 @@ class MessageRemoverTest {
     @Test
     void expiredMessagesAreNotDeliveredWhileTheirTargetIsUnavailable() {
         queue.configure(Map.of("x-dead-letter-exchange", "dlx", "x-message-ttl", 10));
-        String[] texts = new String[DeadLetterForwarder.MAX_IN_FLIGHT + DeadLetterForwarder.MAX_WAITING + 50];
+        String[] texts = new String[BatchLimits.DEFAULT.deadLettersInFlight() + DeadLetterForwarder.MAX_WAITING + 50];
         java.util.Arrays.setAll(texts, i -> numbered("m", i));
         queue.publish(texts);
         queue.loop.advanceMillis(100);
-        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.MAX_IN_FLIGHT);
+        assertThat(queue.deadLetters).hasSize(BatchLimits.DEFAULT.deadLettersInFlight());
         Client client = queue.consume(0);
         Client getter = queue.client(LeaderFixture.passive(true), queue.loop);
         queue.inside(() -> queue.leader.get(getter.subscription));
@@ -346,7 +347,7 @@ class MessageRemoverTest {
     void atLeastOnceRefusesPublishesInsteadOfDroppingTooManyMessages() {
         queue.configure(
                 Map.of("x-dead-letter-exchange", "dlx", "x-dead-letter-strategy", "at-least-once", "x-max-length", 1));
-        String[] texts = new String[DeadLetterForwarder.MAX_IN_FLIGHT + DeadLetterForwarder.MAX_WAITING + 1];
+        String[] texts = new String[BatchLimits.DEFAULT.deadLettersInFlight() + DeadLetterForwarder.MAX_WAITING + 1];
         java.util.Arrays.setAll(texts, i -> numbered("m", i));
         queue.publish(texts);
         queue.publish("more");

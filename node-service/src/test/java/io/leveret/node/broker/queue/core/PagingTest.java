@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import static io.leveret.node.broker.queue.core.LeaderFixture.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -54,13 +55,13 @@ class PagingTest {
         }
         assertThat(client.got).hasSize(20_000);
         assertThat(most[0]).isLessThanOrEqualTo(budget + ReadAhead.MAX_READ_BYTES);
-        assertThat(queue.bodiesReadMax).isBetween(ReadAhead.MAX_READ_MESSAGES / 2, ReadAhead.MAX_READ_MESSAGES);
+        assertThat(queue.bodiesReadMax).isBetween(BatchLimits.DEFAULT.messagesPerRead() / 2, BatchLimits.DEFAULT.messagesPerRead());
         assertThat(queue.state.live().residentCount()).isZero();
     }
 
     @Test
     void bodiesAreReadAheadDuringDeliveries() {
-        LeaderFixture queue = filled(0, 4 * ReadAhead.MAX_READ_MESSAGES + 2000);
+        LeaderFixture queue = filled(0, 4 * BatchLimits.DEFAULT.messagesPerRead() + 2000);
         Client client = queue.client(options(10, false), queue.loop);
         int delivered = 0;
         int idle = 0;
@@ -91,7 +92,7 @@ class PagingTest {
         assertThat(queue.reads).isEqualTo(1);
         queue.loop.advanceMillis(10);
         assertThat(one.got.size() + two.got.size()).isEqualTo(10);
-        assertThat(queue.state.live().residentCount()).isLessThanOrEqualTo(2 * ReadAhead.MAX_READ_MESSAGES);
+        assertThat(queue.state.live().residentCount()).isLessThanOrEqualTo(2 * BatchLimits.DEFAULT.messagesPerRead());
     }
 
     @Test

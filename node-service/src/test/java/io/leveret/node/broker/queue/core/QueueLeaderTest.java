@@ -6,6 +6,7 @@ import static io.leveret.node.broker.queue.core.LeaderFixture.passive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueCounts;
@@ -318,7 +319,7 @@ class QueueLeaderTest {
         LeaderFixture far = new LeaderFixture();
         Client client = new Client(far.farLoop);
         far.loop.inside(() -> client.subscription = far.leader.subscribe(client, options(0, false)));
-        int count = 4 * SubscriptionState.MAX_IN_FLIGHT;
+        int count = 4 * BatchLimits.DEFAULT.deliveriesInFlight();
         far.loop.inside(() -> {
             for (int i = 0; i < count; i++) {
                 far.leader.publish(message("m" + i), null, 0, false);
@@ -327,10 +328,10 @@ class QueueLeaderTest {
         far.loop.runAll();
         assertThat(far.farLoop.waiting())
                 .as("one batch per turn")
-                .isEqualTo(SubscriptionState.MAX_IN_FLIGHT / DeliveryLoop.MAX_DELIVERIES_PER_TURN);
-        assertThat(far.state.live().readyCount()).isEqualTo(count - SubscriptionState.MAX_IN_FLIGHT);
+                .isEqualTo(BatchLimits.DEFAULT.deliveriesInFlight() / BatchLimits.DEFAULT.deliveriesPerTurn());
+        assertThat(far.state.live().readyCount()).isEqualTo(count - BatchLimits.DEFAULT.deliveriesInFlight());
         far.farLoop.runAll();
-        assertThat(client.got).hasSize(SubscriptionState.MAX_IN_FLIGHT);
+        assertThat(client.got).hasSize(BatchLimits.DEFAULT.deliveriesInFlight());
         ManualExecutor.settle(far.loop, far.farLoop);
         assertThat(client.got).hasSize(count).endsWith(count + ":m" + (count - 1));
     }
@@ -356,14 +357,14 @@ class QueueLeaderTest {
     void aTurnIsBoundedSoThatOtherQueuesAreServed() {
         Client client = new Client(queue.loop);
         client.onDelivery = number -> client.subscription.settle(number, number, Settlement.ACK);
-        for (int i = 0; i < 3 * DeliveryLoop.MAX_DELIVERIES_PER_TURN; i++) {
+        for (int i = 0; i < 3 * BatchLimits.DEFAULT.deliveriesPerTurn(); i++) {
             queue.publish("m");
         }
         queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(10, false)));
-        assertThat(client.got).hasSize(DeliveryLoop.MAX_DELIVERIES_PER_TURN);
+        assertThat(client.got).hasSize(BatchLimits.DEFAULT.deliveriesPerTurn());
         assertThat(queue.loop.waiting()).isEqualTo(1);
         queue.loop.runAll();
-        assertThat(client.got).hasSize(3 * DeliveryLoop.MAX_DELIVERIES_PER_TURN);
+        assertThat(client.got).hasSize(3 * BatchLimits.DEFAULT.deliveriesPerTurn());
         assertThat(queue.state.live().count()).isZero();
     }
 
