@@ -227,6 +227,7 @@ public record ComponentSettings(
                 defaults.tickNanos(),
                 defaults.failureBackoffNanos(),
                 config.autoDeleteGrace().toNanos(),
-                config.publishDeadline().toNanos(), defaults.limits());
+                config.publishDeadline().toNanos(),
+                defaults.limits());
     }
 }

@@ -2,12 +2,12 @@ package io.leveret.node.crosscluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
@@ -79,7 +79,8 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
             queue = new QueueLeader(
                     new LeaderDependencies(
                             executor,
-                            executor, BatchLimits.DEFAULT,
+                            executor,
+                            BatchLimits.DEFAULT,
                             state.queue(),
                             core::append,
                             this::read,

@@ -168,7 +168,8 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 TimeUnit.MILLISECONDS.toNanos(20),
                 TimeUnit.HOURS.toNanos(1),
                 config.autoDeleteGrace().toNanos(),
-                usual.publishDeadlineNanos(), usual.limits());
+                usual.publishDeadlineNanos(),
+                usual.limits());
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */

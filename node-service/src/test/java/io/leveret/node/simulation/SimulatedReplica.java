@@ -1,11 +1,11 @@
 package io.leveret.node.simulation;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
@@ -131,7 +131,8 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         queue = new QueueLeader(
                 new LeaderDependencies(
                         node.executor,
-                        node.executor, BatchLimits.DEFAULT,
+                        node.executor,
+                        BatchLimits.DEFAULT,
                         state.queue(),
                         event -> append(core, event),
                         this,

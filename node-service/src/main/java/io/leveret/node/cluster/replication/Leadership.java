@@ -114,7 +114,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.queue = new QueueLeader(
                 new LeaderDependencies(
                         replica.executor(),
-                        context.clock, context.settings.limits(),
+                        context.clock,
+                        context.settings.limits(),
                         state.queue(),
                         this::appendToLog,
                         (requests, callback) -> disk.read(

@@ -23,7 +23,8 @@ public record ReplicationSettings(
         long tickNanos,
         long failureBackoffNanos,
         long autoDeleteGraceNanos,
-        long publishDeadlineNanos, BatchLimits limits) {
+        long publishDeadlineNanos,
+        BatchLimits limits) {
     /** Returns the default settings for the heap size of this process. */
     public static ReplicationSettings defaults() {
         return new ReplicationSettings(
@@ -33,6 +34,7 @@ public record ReplicationSettings(
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),
                 TimeUnit.SECONDS.toNanos(60),
-                TimeUnit.SECONDS.toNanos(20), BatchLimits.DEFAULT);
+                TimeUnit.SECONDS.toNanos(20),
+                BatchLimits.DEFAULT);
     }
 }

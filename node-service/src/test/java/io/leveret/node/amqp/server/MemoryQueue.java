@@ -1,12 +1,12 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -77,7 +77,8 @@ public final class MemoryQueue implements QueueHandle {
         leader = new QueueLeader(
                 new LeaderDependencies(
                         executor,
-                        clock, BatchLimits.DEFAULT,
+                        clock,
+                        BatchLimits.DEFAULT,
                         state,
                         event -> {
                             MessageId id = new MessageId(1, ++index);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
@@ -16,6 +15,7 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
@@ -201,7 +201,8 @@ final class ClusterFixture implements AutoCloseable {
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
                             AUTO_DELETE_GRACE.toNanos(),
-                            TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis), BatchLimits.DEFAULT),
+                            TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis),
+                            BatchLimits.DEFAULT),
                     NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(

@@ -1,10 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.MessagePool.Use;
 import io.leveret.node.runtime.SerialExecutor;
@@ -87,11 +87,9 @@ final class DeadLetterForwarder {
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
 
     /** {@code onProgress} runs when a dead letter is committed or read from disk, or memory becomes available. */
-    DeadLetterForwarder(
-LeaderDependencies deps,
-            SettleBatch settleBatch,
-            Runnable onProgress) {
-        this.executor = deps.executor(); this.limits = deps.limits();
+    DeadLetterForwarder(LeaderDependencies deps, SettleBatch settleBatch, Runnable onProgress) {
+        this.executor = deps.executor();
+        this.limits = deps.limits();
         this.pool = deps.memory().pool();
         this.memory = pool.share(Use.DEAD_LETTERS);
         this.stalledMemory = pool.share(Use.STALLED);
@@ -182,7 +180,10 @@ LeaderDependencies deps,
     void sendWaiting() {
         List<ReservedDeadLetter> batch = new ArrayList<>();
         List<BodyReader.Request> requests = new ArrayList<>();
-        while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < limits.deadLettersInFlight()) {
+        while (!isReading
+                && !isClosed
+                && !waiting.isEmpty()
+                && inFlight + batch.size() < limits.deadLettersInFlight()) {
             LiveMessage entry = live.get(waiting.element().id());
             if (entry == null) {
                 waiting.remove();

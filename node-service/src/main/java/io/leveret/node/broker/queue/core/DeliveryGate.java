@@ -1,7 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
@@ -62,7 +62,8 @@ final class DeliveryGate {
 
     /** @param demand returns how many messages the consumers could take now */
     DeliveryGate(LeaderDependencies deps, ReadySet readySet, IntSupplier demand) {
-        this.executor = deps.executor(); this.limits = deps.limits();
+        this.executor = deps.executor();
+        this.limits = deps.limits();
         this.state = deps.state();
         this.log = deps.log();
         this.readySet = readySet;

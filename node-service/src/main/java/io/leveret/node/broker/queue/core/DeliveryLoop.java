@@ -1,8 +1,8 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 import io.leveret.node.runtime.NodeClock;
@@ -57,7 +57,8 @@ final class DeliveryLoop {
 
     DeliveryLoop(LeaderDependencies deps, LeaderComponents components) {
         executor = deps.executor();
-        clock = deps.clock(); limits = deps.limits();
+        clock = deps.clock();
+        limits = deps.limits();
         readySet = components.readySet;
         readAhead = components.readAhead;
         settleBatch = components.settleBatch;

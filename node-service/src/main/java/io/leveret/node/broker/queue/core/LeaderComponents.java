@@ -31,8 +31,7 @@ final class LeaderComponents {
         readAhead = new ReadAhead(executor, deps.limits(), live, deps.reader(), deps.memory(), scheduleTurn);
         settleBatch = new SettleBatch(deps.log());
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
-        deadLetters = new DeadLetterForwarder(deps, settleBatch,
-                scheduleTurn);
+        deadLetters = new DeadLetterForwarder(deps, settleBatch, scheduleTurn);
         remover = new MessageRemover(deps, readySet, settleBatch, deadLetters, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
         retries = new RetryScheduler(deps, readySet, remover, deliveryCounter, scheduleTurn);

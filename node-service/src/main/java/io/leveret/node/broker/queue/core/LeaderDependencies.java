@@ -7,7 +7,8 @@ import io.leveret.node.runtime.SerialExecutor;
 /** The dependencies and initial state of a {@link QueueLeader}. */
 public record LeaderDependencies(
         SerialExecutor executor,
-        NodeClock clock, BatchLimits limits,
+        NodeClock clock,
+        BatchLimits limits,
         QueueState state,
         QueueLog log,
         BodyReader reader,

@@ -1,11 +1,11 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.DelayHeader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.util.List;
@@ -38,7 +38,8 @@ final class MessageRemover {
             DeadLetterForwarder deadLetters,
             QueueSettings settings,
             Runnable scheduleTurn) {
-        this.clock = deps.clock(); this.limits = deps.limits();
+        this.clock = deps.clock();
+        this.limits = deps.limits();
         this.state = deps.state();
         this.readySet = readySet;
         this.settleBatch = settleBatch;

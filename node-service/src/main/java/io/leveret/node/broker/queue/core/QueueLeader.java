@@ -1,11 +1,11 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.MessageStatus;
 import io.leveret.node.broker.queue.QueueCounts;
@@ -59,7 +59,8 @@ public final class QueueLeader {
     private QueueSettings settings;
 
     public QueueLeader(LeaderDependencies deps, QueueSettings settings) {
-        executor = deps.executor(); limits = deps.limits();
+        executor = deps.executor();
+        limits = deps.limits();
         state = deps.state();
         live = state.live();
         log = deps.log();
@@ -246,7 +247,8 @@ public final class QueueLeader {
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options, @Nullable Claim claim) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
-        SubscriptionState subscription = new SubscriptionState(subscriptionHandler, executor, subscriber, options, limits.deliveriesInFlight());
+        SubscriptionState subscription =
+                new SubscriptionState(subscriptionHandler, executor, subscriber, options, limits.deliveriesInFlight());
         consumers.add(subscription);
         components.flow.onSubscribed(subscription);
         if (claim != null) {

@@ -1,8 +1,8 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.core.DeliveryMemory.Reservation;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
@@ -59,8 +59,16 @@ final class ReadAhead {
     private boolean isIdleCheckScheduled;
 
     /** {@code wakeup} resumes deliveries. It runs when a disk read completes or memory becomes available. */
-    ReadAhead(SerialExecutor executor, BatchLimits limits, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
-        this.executor = executor; this.limits = limits; this.messagesPerRead = limits.messagesPerRead();
+    ReadAhead(
+            SerialExecutor executor,
+            BatchLimits limits,
+            LiveMessages live,
+            BodyReader reader,
+            DeliveryMemory memory,
+            Runnable wakeup) {
+        this.executor = executor;
+        this.limits = limits;
+        this.messagesPerRead = limits.messagesPerRead();
         this.live = live;
         this.reader = reader;
         this.memory = memory;

@@ -1,8 +1,8 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.RequeueState;
@@ -44,7 +44,8 @@ final class RetryScheduler {
             MessageRemover remover,
             DeliveryCounter deliveryCounter,
             Runnable scheduleTurn) {
-        this.clock = deps.clock(); this.limits = deps.limits();
+        this.clock = deps.clock();
+        this.limits = deps.limits();
         this.state = deps.state();
         this.live = state.live();
         this.readySet = readySet;

@@ -78,11 +78,17 @@ final class SubscriptionState implements LeaderSubscription {
         long requeueCount(long epoch, long index);
     }
 
-    SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options, int maxInFlight) {
+    SubscriptionState(
+            Owner owner,
+            SerialExecutor queueExecutor,
+            Subscriber subscriber,
+            SubscriptionOptions options,
+            int maxInFlight) {
         this.owner = owner;
         this.queueExecutor = queueExecutor;
         this.subscriber = subscriber;
-        this.options = options; this.maxInFlight = maxInFlight;
+        this.options = options;
+        this.maxInFlight = maxInFlight;
         isSameLoop = subscriber.executor().loop() == queueExecutor.loop();
         sendsMessageIds = subscriber.needsMessageIds() && !options.isNoAck();
         Object requestedPriority = options.arguments().get("x-priority");
@@ -152,8 +158,7 @@ final class SubscriptionState implements LeaderSubscription {
 
     /** Returns about how many deliveries the subscriber can take now. */
     int capacity() {
-        int limit =
-                options.prefetch() == 0 || options.isNoAck() ? maxInFlight : options.prefetch() - unsettled.count();
+        int limit = options.prefetch() == 0 || options.isNoAck() ? maxInFlight : options.prefetch() - unsettled.count();
         return canTake() ? Math.min(limit, maxUnsettled == 0 ? limit : maxUnsettled - unsettled.count()) : 0;
     }
 

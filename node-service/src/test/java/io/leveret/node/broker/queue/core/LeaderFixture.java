@@ -1,10 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -103,7 +103,17 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         };
         leader = new QueueLeader(
                 new LeaderDependencies(
-                        loop, loop, BatchLimits.DEFAULT, state, this, this, memory, sink, keyMemory, Inheritance.unknown(last), this),
+                        loop,
+                        loop,
+                        BatchLimits.DEFAULT,
+                        state,
+                        this,
+                        this,
+                        memory,
+                        sink,
+                        keyMemory,
+                        Inheritance.unknown(last),
+                        this),
                 settings);
     }
 

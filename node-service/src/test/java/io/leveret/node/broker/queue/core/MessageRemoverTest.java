@@ -3,12 +3,12 @@ package io.leveret.node.broker.queue.core;
 import static io.leveret.node.broker.queue.core.LeaderFixture.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueSettings.Overflow;
 import io.leveret.node.broker.queue.Subscription.Settlement;

@@ -3,9 +3,9 @@ package io.leveret.node.broker.queue.core;
 import static io.leveret.node.broker.queue.core.LeaderFixture.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.LeaderFixture.Client;
@@ -55,7 +55,8 @@ class PagingTest {
         }
         assertThat(client.got).hasSize(20_000);
         assertThat(most[0]).isLessThanOrEqualTo(budget + ReadAhead.MAX_READ_BYTES);
-        assertThat(queue.bodiesReadMax).isBetween(BatchLimits.DEFAULT.messagesPerRead() / 2, BatchLimits.DEFAULT.messagesPerRead());
+        assertThat(queue.bodiesReadMax)
+                .isBetween(BatchLimits.DEFAULT.messagesPerRead() / 2, BatchLimits.DEFAULT.messagesPerRead());
         assertThat(queue.state.live().residentCount()).isZero();
     }
 

@@ -6,9 +6,9 @@ import static io.leveret.node.broker.queue.core.LeaderFixture.passive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueStatistics;
