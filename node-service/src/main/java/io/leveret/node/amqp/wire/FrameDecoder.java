@@ -73,7 +73,8 @@ public final class FrameDecoder {
         int firstWord = in.getInt(offset);
         int type = firstWord >>> 24;
         long size = in.getUnsignedInt(offset + 3);
-        if (size > maxFrameBytes - FrameType.OVERHEAD_BYTES) {
+        // Like RabbitMQ, tolerate clients such as AMQPStorm, which apply frame_max to the payload alone.
+        if (size > maxFrameBytes) {
             isFramingBroken = true;
             throw AmqpException.connection(
                     ReplyCode.FRAME_ERROR,

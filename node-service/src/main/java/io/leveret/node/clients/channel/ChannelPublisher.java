@@ -337,6 +337,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         }
         counters.returnedUnroutable++;
         counters.exchanges.recordUnroutable(message.exchange(), true);
+        // Send the confirms that are due first, so that the return does not overtake them.
+        counters.confirmed += confirms.flush(confirmSink);
         channel.returnMessage(message);
     }
 

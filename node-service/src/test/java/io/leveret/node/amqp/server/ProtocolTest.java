@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.node.amqp.wire.AccessMethod;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
+import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
@@ -152,10 +153,10 @@ class ProtocolTest {
             client.send(0, new ConnectionMethod.TuneOk(2047, 4096, 0)).send(0, new ConnectionMethod.Open("/"));
             assertThat(client.next()).isEqualTo("OpenOk[]");
             client.send(1, new ChannelMethod.Open()).next();
-            client.raw("03000100001000");
+            client.raw("03000100001001");
             assertThat(client.next())
                     .isEqualTo("connection.close 501 FRAME_ERROR - type 3, all octets = <<>>:"
-                            + " {frame_too_large,4096,4088} (0,0) on 0");
+                            + " {frame_too_large,4097,4088} (0,0) on 0");
         }
     }
 
@@ -271,5 +272,35 @@ class ProtocolTest {
             assertThat(owner.send(1, consume("alone", "t", true)).next()).startsWith("ConsumeOk");
             assertAnswer("GetEmpty[]", new BasicMethod.Get("alone", false));
         }
+    }
+
+    @Test
+    void acceptsPayloadOfFrameMax() throws IOException {
+        try (RawClient client = RawClient.withChannel(broker.port, "guest")) {
+            client.send(1, new ConfirmMethod.Select(false)).next();
+
+            client.raw(unroutablePublish(false, AmqpServerConfig.MAX_FRAME_BYTES));
+
+            assertThat(client.next()).startsWith("Ack");
+        }
+    }
+
+    @Test
+    void returnDoesNotOvertakeEarlierAck() throws IOException {
+        try (RawClient client = RawClient.withChannel(broker.port, "guest")) {
+            client.send(1, new ConfirmMethod.Select(false)).next();
+
+            client.raw(unroutablePublish(false, 1) + unroutablePublish(true, 1));
+
+            assertThat(client.next()).startsWith("Ack");
+            assertThat(client.next()).startsWith("Return");
+        }
+    }
+
+    /** Returns the method frame, the header frame and a single body frame, in hex. */
+    private static String unroutablePublish(boolean isMandatory, int bodyBytes) {
+        return "01000100000009003c002800000000%02xce".formatted(isMandatory ? 1 : 0)
+                + "0200010000000e003c0000%016x0000ce".formatted(bodyBytes)
+                + "030001%08x%sce".formatted(bodyBytes, "00".repeat(bodyBytes));
     }
 }
