@@ -46,6 +46,7 @@ final class MessageMove {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final QueueHandle source;
+    private final MoveSubject.Backlog backlog;
     private final DestinationResolver resolver;
     private final MoveSender sender;
     private final ConfirmAggregator confirms;
@@ -70,6 +71,7 @@ final class MessageMove {
             MoveCounters counters,
             Supplier<@Nullable String> permissionCheck) {
         this.source = subject.queue();
+        this.backlog = subject.backlog();
         this.request = counters.view().request();
         this.resolver = resolver;
         this.sender = new MoveSender(resolver, confirms, request.isDryRun());
@@ -83,7 +85,7 @@ final class MessageMove {
         this.throttle = new MoveThrottle(request.isDryRun() ? null : request.rate());
         MoveSubject.Selection selection = subject.selection();
         this.selected = selection == null ? null : new SelectedSource(selection, source.name(), counters, context);
-        this.moveSource = new MoveSource(source, executor, memory);
+        this.moveSource = new MoveSource(source, backlog, executor, memory);
     }
 
     /** Starts the move. May be called from any thread. */
@@ -127,14 +129,18 @@ final class MessageMove {
         } else if (denial != null) {
             finish(MoveView.FAILED, denial);
         } else if (blocker != null) {
-            executor.schedule(this::startNextBatch, RECHECK_NANOS);
+            pause(RECHECK_NANOS);
         } else if (moveSource.isLeaderGone()) {
-            moveSource = new MoveSource(source, executor, memory);
+            moveSource = new MoveSource(source, backlog, executor, memory);
             counters.resetSkipped();
             open();
         } else {
             fetchBatch();
         }
+    }
+
+    private void pause(long delayNanos) {
+        moveSource.returnNewer(() -> executor.schedule(this::startNextBatch, delayNanos));
     }
 
     /** Returns why the move must wait, or null. An alarm does not stop deletions, which may be what ends it. */
@@ -151,7 +157,7 @@ final class MessageMove {
         long nowNanos = clock.nanoTime();
         long delayNanos = throttle.delayNanos(nowNanos);
         if (delayNanos > 0) {
-            executor.schedule(this::startNextBatch, delayNanos);
+            pause(delayNanos);
             return;
         }
         int limit = (int) Math.min(counters.remaining(), throttle.maxBatchSize());

@@ -3,6 +3,7 @@ package io.leveret.node.broker.move;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Fetches messages from one leader of a queue, like basic.get. A consumer would not work: an exclusive or single active
  * consumer would lock it out, and cancelling it would delete an auto-delete queue.
  *
+ * <p>A message that is newer than the backlog is returned to the queue. With priorities it may be ahead of the backlog,
+ * so it is held until the move pauses, or has fetched as many others. That keeps the cost of fetching it again linear.
+ *
  * <p>Owned by its executor. Holds at most one batch of messages, and one id per unacked message.
  */
 final class MoveSource implements Subscriber {
@@ -32,21 +36,27 @@ final class MoveSource implements Subscriber {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final QueueHandle queue;
+    private final MoveSubject.Backlog backlog;
     private final SerialExecutor executor;
     private final MessagePool.Share memory;
     private final BitSet unacked = new BitSet();
+    /** The unacked deliveries that are newer than the backlog. */
+    private final BitSet newer = new BitSet();
+
     private final List<Delivery> batch = new ArrayList<>();
     private CompletableFuture<Boolean> batchComplete = new CompletableFuture<>();
     private @Nullable Subscription subscription;
     /** Size of the last delivery, used as an estimate because the size of the next one is not known. */
     private int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
+    private long fetchedSinceReturn;
     private boolean isLeaderGone;
 
     /** Each message of a batch is charged to {@code memory}, which the caller releases. */
-    MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
+    MoveSource(QueueHandle queue, MoveSubject.Backlog backlog, SerialExecutor executor, MessagePool.Share memory) {
         this.memory = memory;
         this.queue = queue;
+        this.backlog = backlog;
         this.executor = executor;
     }
 
@@ -70,15 +80,22 @@ final class MoveSource implements Subscriber {
         return memory.fits(lastMessageBytes);
     }
 
-    /** Fetches the next batch of at most {@code limit} messages. The batch is empty if no message is ready. */
+    /** Fetches the next batch of at most {@code limit} messages. The batch is empty if none of the backlog is ready. */
     CompletionStage<List<Delivery>> fetchBatch(long limit) {
         batchComplete = new CompletableFuture<>();
 
         fetchNext(Math.min(limit, MAX_BATCH_MESSAGES));
-        return batchComplete.thenApply(ignored -> {
+        return batchComplete.thenCompose(ignored -> {
             List<Delivery> fetched = List.copyOf(batch);
             batch.clear();
-            return fetched;
+            fetchedSinceReturn += fetched.size();
+            CompletableFuture<List<Delivery>> result = new CompletableFuture<>();
+            if (fetchedSinceReturn >= newer.cardinality()) {
+                returnNewer(() -> result.complete(fetched));
+            } else {
+                result.complete(fetched);
+            }
+            return result;
         });
     }
 
@@ -86,9 +103,11 @@ final class MoveSource implements Subscriber {
         queue.get(subscription())
                 .whenCompleteAsync(
                         (remaining, error) -> {
+                            boolean isPastBacklog = !backlog.hasPriorities() && !newer.isEmpty();
+                            boolean isFull = !batch.isEmpty() && (batch.size() >= limit || !hasCapacity());
                             if (error != null && !isLeaderGone) {
                                 batchComplete.completeExceptionally(error);
-                            } else if (isLeaderGone || remaining <= 0 || batch.size() >= limit || !hasCapacity()) {
+                            } else if (isLeaderGone || remaining <= 0 || isFull || isPastBacklog) {
                                 completeBatch();
                             } else if (!batchComplete.isDone()) {
                                 fetchNext(limit);
@@ -123,26 +142,50 @@ final class MoveSource implements Subscriber {
             onClosed.run();
         } else {
             subscription.cancel();
-            returnUnacked(unacked.nextSetBit(0), onClosed);
+            returnAll(unacked, () -> {
+                subscription().close();
+                subscription = null;
+                onClosed.run();
+            });
         }
     }
 
-    private void returnUnacked(int first, Runnable onClosed) {
-        if (first < 0) {
-            subscription().close();
-            subscription = null;
-            onClosed.run();
+    /** Makes the messages that are newer than the backlog available to consumers again. */
+    void returnNewer(Runnable onReturned) {
+        fetchedSinceReturn = 0;
+        returnAll(newer, onReturned);
+    }
+
+    private void returnAll(BitSet numbers, Runnable onReturned) {
+        if (numbers.isEmpty()) {
+            onReturned.run();
             return;
         }
-        int end = first + MAX_BATCH_MESSAGES;
-        unacked.get(first, end).stream().forEach(offset -> subscription().returnUndelivered((long) first + offset));
-        executor.schedule(() -> returnUnacked(unacked.nextSetBit(end), onClosed), PAUSE_NANOS);
+        for (int number : numbers.stream().limit(MAX_BATCH_MESSAGES).toArray()) {
+            unacked.clear(number);
+            newer.clear(number);
+            subscription().returnUndelivered(number);
+        }
+        executor.schedule(() -> returnAll(numbers, onReturned), PAUSE_NANOS);
+    }
+
+    private boolean isInBacklog(long number) {
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
+        if (subscription == null || subscription.collectMessageIds(number, number, builder) == 0) {
+            return false;
+        }
+        IdRangeSet ids = builder.build();
+        return new MessageId(ids.epoch(0), ids.firstIndex(0)).compareTo(backlog.lastId()) <= 0;
     }
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
         Delivery delivery = new Delivery(Math.toIntExact(number), message, isRedelivered);
         unacked.set(delivery.number);
+        if (!isInBacklog(number)) {
+            newer.set(delivery.number);
+            return;
+        }
         batch.add(delivery);
         lastMessageBytes = message.memoryBytes();
         memory.forceAcquire(lastMessageBytes);

@@ -17,6 +17,7 @@ import io.leveret.model.view.TailedMessage;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,33 @@ class MessageActionsTest {
         channel.queueBind("other", "amq.direct", "from");
         assertThat(run("from", "{'action':'dead_letter'}").destinations()).isEqualTo(Map.of("to", 2L, "other", 2L));
         assertThat(drain("from")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,100000", "true,100000", "true,50"})
+    void moveSkipsMessagesPublishedAfterItsStart(boolean hasPriorities, int rate) throws Exception {
+        declare("from", hasPriorities ? Map.of("x-max-priority", 3) : Map.of());
+        publish("from", 20);
+        node.connections().block("low on memory");
+        try {
+            expect(201, start("from", "{'action':'move','destination':'to','rate':" + rate + "}"));
+            for (int i = 0; i < 5; i++) {
+                channel.basicGet("from", true);
+            }
+        } finally {
+            node.connections().unblock();
+        }
+        AMQP.BasicProperties urgent =
+                new AMQP.BasicProperties.Builder().priority(3).build();
+        for (int i = 0; i < 10; i++) {
+            channel.basicPublish("", "from", urgent, ("new" + i).getBytes(StandardCharsets.UTF_8));
+        }
+        channel.waitForConfirmsOrDie();
+
+        assertThat(ended("from").moved()).isEqualTo(15);
+        assertThat(drain("to"))
+                .isEqualTo(IntStream.range(5, 20).mapToObj(i -> "from " + i).toList());
+        assertThat(drain("from")).hasSize(10);
     }
 
     @Test

@@ -206,9 +206,8 @@ public final class MoveResource {
                 : context.authenticator().checkerFor(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NO_OWNER));
-        MoveSubject subject = spec.isSelective() || spec.isDryRun()
-                ? select(source, queue, spec.ids())
-                : new MoveSubject(source, Await.result(source.counts()).ready(), null);
+        MoveSubject subject =
+                spec.isSelective() || spec.isDryRun() ? select(source, queue, spec.ids()) : backlog(source, queue);
         SerialExecutor loop = Objects.requireNonNullElse(context.replicas().eventLoop(queue), context.executor());
         try {
             MoveView move = context.moves()
@@ -219,19 +218,30 @@ public final class MoveResource {
         }
     }
 
+    /** Limits a move from the head of the queue to the messages that it has now. */
+    private MoveSubject backlog(QueueHandle source, QueuePlacement queue) {
+        long readyCount = Await.result(source.counts()).ready();
+        QueueReader reader = resources.context().replicas().reader(queue);
+        MessageId lastId = MessageScan.await(reader.list(Range.ALL, 0)).until();
+        QueueDefinition definition = resources.store().image().queue(queue.queue());
+        boolean hasPriorities =
+                definition != null && QueueSettings.of(definition, Map.of()).maxPriority() > 0;
+        return MoveSubject.of(source, readyCount, new MoveSubject.Backlog(lastId, hasPriorities));
+    }
+
     /** Limits a move to the given ids, or to the messages that the queue has now. */
     private MoveSubject select(QueueHandle source, QueuePlacement queue, @Nullable List<String> ids) {
         QueueReader reader = resources.context().replicas().reader(queue);
         MessageTaker taker = resources.context().replicas().taker(queue);
         if (ids == null) {
             QueueReader.Slice start = MessageScan.await(reader.list(Range.ALL, 0));
-            return new MoveSubject(
+            return MoveSubject.of(
                     source, start.total(), new MoveSubject.Selection(reader, taker, Range.ALL.after(start)));
         }
         MessageIdFormat format = new MessageIdFormat(queue.incarnation());
         NavigableSet<MessageId> parsed = new TreeSet<>();
         ids.forEach(id -> parsed.add(format.parse(String.valueOf(id))));
-        return new MoveSubject(
+        return MoveSubject.of(
                 source,
                 parsed.size(),
                 new MoveSubject.Selection(reader, taker, new Range(null, 0, parsed.last(), parsed)));
