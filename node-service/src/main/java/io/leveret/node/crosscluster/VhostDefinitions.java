@@ -190,7 +190,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .toList();
     }
 
-    /** Returns the changes that delete all queues. Deleting a delayed-message exchange deletes its internal queue. */
+    /** Returns the changes that delete all queues. A delayed-message exchange must go before its internal queue. */
     List<DefinitionChange> queueDeletions() {
         return Stream.<DefinitionChange>concat(
                         image.exchanges(vhost).values().stream()

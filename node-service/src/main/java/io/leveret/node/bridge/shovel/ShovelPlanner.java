@@ -67,16 +67,18 @@ public final class ShovelPlanner implements Planner {
         return false;
     }
 
-    /** Deletes a shovel that has reached its message limit. */
+    /** Deletes a shovel that has reached its message limit, unless its definition has been replaced. */
     @Override
     public void onCompleted(BridgePlan plan) {
-        if (plan instanceof ShovelDefinition shovel) {
-            store.submit(new DefinitionChange.DeleteParameter(shovel.vhost(), ShovelReader.COMPONENT, shovel.name()))
-                    .whenComplete((outcome, failure) -> {
-                        if (failure != null) {
-                            timers.schedule(() -> onCompleted(plan), RETRY_DELAY_NANOS);
-                        }
-                    });
+        ParameterDefinition parameter = plan instanceof ShovelDefinition shovel
+                ? store.image().parameter(shovel.vhost(), ShovelReader.COMPONENT, shovel.name())
+                : null;
+        if (parameter != null && plan.equals(ShovelReader.read(parameter))) {
+            store.submit(new DefinitionChange.DeleteParameterIfEqual(parameter)).whenComplete((outcome, failure) -> {
+                if (failure != null) {
+                    timers.schedule(() -> onCompleted(plan), RETRY_DELAY_NANOS);
+                }
+            });
         }
     }
 }

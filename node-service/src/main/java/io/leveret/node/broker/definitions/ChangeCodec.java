@@ -58,6 +58,7 @@ public final class ChangeCodec {
         registerSettingChanges();
         registerTopologyChanges();
         registerPauseChanges();
+        registerConditionalDeletions();
     }
 
     private ChangeCodec() {}
@@ -309,6 +310,23 @@ public final class ChangeCodec {
                 in -> new DeleteLost(
                         in.getList(item -> new QueueName(readVhostName(item), item.getText())),
                         in.getList(item -> new ExchangeName(readVhostName(item), item.getText()))));
+    }
+
+    private static void registerConditionalDeletions() {
+        register(
+                50,
+                DefinitionChange.DeleteQueueIfOwner.class,
+                (out, change) -> {
+                    writeName(out, change.queue().vhost(), change.queue().value());
+                    DefinitionCodec.write(out, change.owner());
+                },
+                in -> new DefinitionChange.DeleteQueueIfOwner(
+                        new QueueName(readVhostName(in), in.getText()), DefinitionCodec.readOwner(in)));
+        register(
+                51,
+                DefinitionChange.DeleteParameterIfEqual.class,
+                (out, change) -> DefinitionCodec.write(out, change.expected()),
+                in -> new DefinitionChange.DeleteParameterIfEqual(DefinitionCodec.readParameter(in)));
     }
 
     private static void registerPauseChanges() {

@@ -162,6 +162,18 @@ public sealed interface DefinitionChange {
         }
     }
 
+    /** Deletes a parameter. Changes nothing if it is absent or has been replaced. */
+    record DeleteParameterIfEqual(ParameterDefinition expected) implements DefinitionChange {
+        public DeleteParameter unconditional() {
+            return new DeleteParameter(expected.vhost(), expected.component(), expected.name());
+        }
+
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return SettingRules.hasParameter(edit, expected) ? unconditional().perform(edit) : Outcome.UNCHANGED;
+        }
+    }
+
     /** Creates or replaces a global parameter. Its value is a JSON value. */
     record PutGlobalParameter(String name, Object value) implements DefinitionChange {
         public PutGlobalParameter {
@@ -253,6 +265,7 @@ public sealed interface DefinitionChange {
         public Outcome perform(ImageEdit edit) {
             VhostReplicationState current =
                     edit.internal.replications().getOrDefault(vhost, VhostReplicationState.NONE);
+            edit.isReplicated = true;
             return current.role() == VhostReplicationState.Role.PASSIVE
                     ? change.perform(edit)
                     : Outcome.refused(Outcome.RefusalKind.STALE, "vhost '" + vhost + "' is no longer passive");
@@ -310,6 +323,14 @@ public sealed interface DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
             return TopologyRules.deleteQueue(edit, queue);
+        }
+    }
+
+    /** Deletes a queue, unless one with another owner has replaced it. The owner is null if it is not exclusive. */
+    record DeleteQueueIfOwner(QueueName queue, @Nullable QueueOwner owner) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return TopologyRules.deleteQueueIfOwner(edit, queue, owner);
         }
     }
 

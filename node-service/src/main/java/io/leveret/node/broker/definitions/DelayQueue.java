@@ -9,10 +9,13 @@ import io.leveret.model.definition.QueueType;
 import java.util.Map;
 
 /**
- * The internal queue that holds the messages of a delayed-message exchange. Each such exchange has one, with the same
- * lifetime. When a message is due, the queue dead-letters it to the exchange, which then routes it. Delayed messages
+ * The internal queue that holds the messages of a delayed-message exchange. Each such exchange has one.
+ * When a message is due, the queue dead-letters it to the exchange, which then routes it. Delayed messages
  * thus inherit replication, paging and exactly-once transfer. Timers on the publisher's node would die with it, and a
  * chain of fixed-TTL queues would write each message up to thirty times.
+ *
+ * <p>The queue outlives an exchange that is deleted automatically or as unused, because an application that restarts
+ * declares the exchange again. Its leader deletes such an orphan once it is empty.
  */
 public final class DelayQueue {
     /** The type name of delayed-message exchanges. */
@@ -54,6 +57,12 @@ public final class DelayQueue {
                         exchange.name().value(),
                         MARKER_ARGUMENT,
                         true));
+    }
+
+    /** Returns whether the exchange of a delay queue is absent, or now has another type. */
+    public static boolean isOrphan(QueueName queue, DefinitionsImage image) {
+        ExchangeDefinition exchange = image.exchange(exchangeOf(queue));
+        return exchange == null || !isNeededBy(exchange);
     }
 
     public static boolean isDelayQueue(QueueDefinition queue) {

@@ -34,6 +34,8 @@ import org.pcollections.TreePSet;
  * and leaves no references to deleted objects. The caller checks whether an edit is allowed. Not thread-safe.
  */
 final class ImageEdit {
+    private static final String ATOMIC_DELETION_FLAG = "atomic_deletion";
+
     TreePMap<VhostName, VhostDefinition> vhosts = TreePMap.empty();
     TreePMap<UserName, UserDefinition> users = TreePMap.empty();
     TreePMap<UserName, Map<String, Object>> userLimits = TreePMap.empty();
@@ -67,6 +69,8 @@ final class ImageEdit {
     final Set<VhostName> policiesChanged = new LinkedHashSet<>();
     final Set<UserName> accessChanged = new LinkedHashSet<>();
     boolean parametersChanged;
+    /** Whether the change comes from the active cluster. */
+    boolean isReplicated;
 
     /** Starts with empty definitions. */
     ImageEdit() {}
@@ -214,7 +218,7 @@ final class ImageEdit {
         exchangesDeleted.add(exchange);
         bindingsFrom(name).forEach(this::dropBinding);
         bindingsTo(Target.of(name)).forEach(this::dropBinding);
-        if (DelayQueue.isNeededBy(exchange)) {
+        if (DelayQueue.isNeededBy(exchange) && !internal.featureFlags().contains(ATOMIC_DELETION_FLAG)) {
             dropQueue(DelayQueue.nameFor(name));
         }
     }

@@ -21,6 +21,7 @@ public final class PassiveGuard {
         if (passiveVhosts.isEmpty()
                 || change instanceof DefinitionChange.Replicated
                 || change instanceof DefinitionChange.DeleteVhost
+                || (change instanceof DefinitionChange.DeleteQueueIfOwner owned && owned.owner() != null)
                 || (change instanceof DefinitionChange.DeleteQueue delete && before.owner(delete.queue()) != null)) {
             return null;
         }

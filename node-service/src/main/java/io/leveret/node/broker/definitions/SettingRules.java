@@ -76,6 +76,11 @@ final class SettingRules {
         return current == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
+    static boolean hasParameter(ImageEdit edit, ParameterDefinition parameter) {
+        ParameterKey key = new ParameterKey(parameter.component(), parameter.name());
+        return parameter.equals(inVhost(edit.parameters, parameter.vhost()).get(key));
+    }
+
     static Outcome deleteParameter(ImageEdit edit, DeleteParameter change) {
         ParameterKey key = new ParameterKey(change.component(), change.name());
         if (!inVhost(edit.parameters, change.vhost()).containsKey(key)) {

@@ -56,13 +56,19 @@ final class TopologyRules {
         if (PredeclaredExchanges.isReserved(name)) {
             return Outcome.refused(RefusalKind.ACCESS_REFUSED, "deletion of system exchange " + name + " not allowed");
         }
-        if (edit.exchange(name) == null) {
+        ExchangeDefinition exchange = edit.exchange(name);
+        if (exchange == null) {
             return exchangeNotFound(name);
         }
         if (change.ifUnused() && !edit.bindingsFrom(name).isEmpty()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "exchange " + name + " in use");
         }
         edit.deleteExchange(name);
+        // Only an unconditional request drops delayed messages. The active cluster sends its queue deletions
+        // separately.
+        if (DelayQueue.isNeededBy(exchange) && !change.ifUnused() && !edit.isReplicated) {
+            edit.deleteQueue(DelayQueue.nameFor(name));
+        }
         return Outcome.DELETED;
     }
 
@@ -127,6 +133,10 @@ final class TopologyRules {
                             + ". It is deleted with the exchange.");
         }
         return edit.deleteQueue(name) ? Outcome.DELETED : queueNotFound(name);
+    }
+
+    static Outcome deleteQueueIfOwner(ImageEdit edit, QueueName name, @Nullable QueueOwner owner) {
+        return Objects.equals(edit.owners.get(name), owner) ? deleteQueue(edit, name) : queueNotFound(name);
     }
 
     /** Pauses a queue, or resumes it if {@code pause} is null. */

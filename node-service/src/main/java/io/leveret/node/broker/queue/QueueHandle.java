@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,22 @@ public interface QueueHandle {
 
     /** Removes the ready and retrying messages, and returns their number. */
     CompletionStage<Long> purge();
+
+    /**
+     * Has the leader check the conditions and delete the queue in one step. Returns null if that is not supported, as
+     * during an upgrade. This node's definitions may still have the queue when the stage completes.
+     */
+    default @Nullable CompletionStage<DeletionRequest.Result> deleteIf(DeletionRequest request) {
+        return null;
+    }
+
+    /**
+     * Waits while the number of pending dead letters falls, and returns how many remain, or 0 if no leader responds.
+     * Never fails.
+     */
+    default CompletionStage<Long> drainDeadLetters() {
+        return CompletableFuture.completedFuture(0L);
+    }
 
     /** Returns the statistics for listings, or null if the leader does not respond. */
     CompletionStage<@Nullable QueueStatistics> statistics();

@@ -22,6 +22,10 @@ final class DefinitionSubmitter {
         this.author = author;
     }
 
+    String author() {
+        return author;
+    }
+
     /** Submits a change and returns its outcome. If it is refused, the stage fails with a {@link BrokerException}. */
     CompletionStage<Outcome> submit(DefinitionChange change) {
         return definitions
@@ -82,5 +86,9 @@ final class DefinitionSubmitter {
 
     static <T> CompletionStage<T> refused(Kind kind, String reason) {
         return failed(new BrokerException(kind, reason));
+    }
+
+    static boolean isNotFound(Throwable error) {
+        return translate(error) instanceof BrokerException refusal && refusal.kind() == Kind.NOT_FOUND;
     }
 }

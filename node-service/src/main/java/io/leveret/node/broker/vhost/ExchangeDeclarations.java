@@ -1,5 +1,6 @@
 package io.leveret.node.broker.vhost;
 
+import static io.leveret.node.broker.vhost.DefinitionSubmitter.isNotFound;
 import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 
 import io.leveret.model.ExchangeName;
@@ -14,6 +15,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EquivalenceCheck;
+import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.exchange.Exchange;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.util.Map;
@@ -81,6 +83,9 @@ final class ExchangeDeclarations {
         }
         return DelayQueue.isNeededBy(exchange)
                 ? declareWithDelayQueue(exchange)
+                        // The empty queue of an earlier exchange may have been deleted between the two steps.
+                        .exceptionallyCompose(error ->
+                                isNotFound(error) ? declareWithDelayQueue(exchange) : DefinitionSubmitter.failed(error))
                 : submitter
                         .submit(new DefinitionChange.DeclareExchange(exchange))
                         .thenApply(outcome -> null);
@@ -91,14 +96,21 @@ final class ExchangeDeclarations {
         QueueDefinition queue = DelayQueue.of(exchange);
         return submitter
                 .submit(new DefinitionChange.DeclareQueue(queue, null))
-                .thenCompose(outcome -> queues.whenReady(queue.name()))
-                .thenCompose(ignored -> submitter.submit(new DefinitionChange.DeclareExchange(exchange)))
-                .<Void>thenApply(outcome -> null)
-                // Roll back. The deletion is refused if another exchange with this name needs the queue.
-                .exceptionallyCompose(error -> submitter
+                .thenCompose(declared -> queues.whenReady(queue.name())
+                        .thenCompose(ignored -> submitter.submit(new DefinitionChange.DeclareExchange(exchange)))
+                        .<Void>thenApply(outcome -> null)
+                        .exceptionallyCompose(error -> rollBack(queue, declared)
+                                .thenCompose(
+                                        ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)))));
+    }
+
+    /** Deletes a delay queue if the failed declaration created it. That is refused if an exchange needs it by now. */
+    private CompletionStage<Void> rollBack(QueueDefinition queue, Outcome declared) {
+        return declared.kind() == Outcome.Kind.CREATED
+                ? submitter
                         .submit(new DefinitionChange.DeleteQueue(queue.name()))
                         .handle((outcome, refusal) -> null)
-                        .thenCompose(ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error))));
+                : completed();
     }
 
     /** Checks that a declaration is equivalent to the existing exchange. Never creates one. */
@@ -192,11 +204,6 @@ final class ExchangeDeclarations {
         return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(error -> {
             return isNotFound(error) ? completed() : DefinitionSubmitter.failed(DefinitionSubmitter.translate(error));
         });
-    }
-
-    private static boolean isNotFound(Throwable error) {
-        return DefinitionSubmitter.translate(error) instanceof BrokerException refusal
-                && refusal.kind() == BrokerException.Kind.NOT_FOUND;
     }
 
     private static CompletionStage<Void> exchangeNotFound(ExchangeName name) {

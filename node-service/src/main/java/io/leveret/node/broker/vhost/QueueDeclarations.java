@@ -1,6 +1,7 @@
 package io.leveret.node.broker.vhost;
 
 import static io.leveret.node.broker.vhost.DefinitionSubmitter.failed;
+import static io.leveret.node.broker.vhost.DefinitionSubmitter.isNotFound;
 import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 
 import io.leveret.model.QueueName;
@@ -42,7 +43,6 @@ final class QueueDeclarations {
     /** Maximum time that a declaration waits for an exclusive queue's deletion, which usually takes milliseconds. */
     private static final long DELETION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long COUNTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Maximum attempts per declaration. A retry is needed only if the queue is deleted concurrently. */
     private static final int MAX_DECLARE_ATTEMPTS = 4;
 
@@ -50,6 +50,7 @@ final class QueueDeclarations {
     private final VhostServices services;
     private final DefinitionSubmitter submitter;
     private final ExclusiveQueues exclusives;
+    private final QueueDeletions deletions;
 
     QueueDeclarations(
             VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusives) {
@@ -57,6 +58,7 @@ final class QueueDeclarations {
         this.services = services;
         this.submitter = submitter;
         this.exclusives = exclusives;
+        this.deletions = new QueueDeletions(services, submitter);
     }
 
     /** Declares a queue after any pending deletion, since a reconnecting client may redeclare exclusive queues. */
@@ -261,44 +263,7 @@ final class QueueDeclarations {
             if (isLocked(image, name, owner)) {
                 return queueLocked(name);
             }
-            return countsBeforeDelete(name, ifUnused || ifEmpty)
-                    .thenCompose(counts -> deleteIfAllowed(name, counts, ifUnused, ifEmpty));
-        });
-    }
-
-    private CompletionStage<Long> deleteIfAllowed(
-            QueueName name, QueueCounts counts, boolean ifUnused, boolean ifEmpty) {
-        if (ifEmpty && counts.queued() > 0) {
-            return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
-        }
-        if (ifUnused && counts.consumers() > 0) {
-            return refused(Kind.PRECONDITION_FAILED, "queue " + name + " in use");
-        }
-        return submitter
-                .submit(new DefinitionChange.DeleteQueue(name))
-                .thenApply(outcome -> counts.queued())
-                .exceptionallyCompose(error -> isNotFound(error)
-                        ? CompletableFuture.completedFuture(0L)
-                        : failed(DefinitionSubmitter.translate(error)));
-    }
-
-    /** Fetches a queue's counts before deleting it. Without a leader, only an unconditional delete may proceed. */
-    private CompletionStage<QueueCounts> countsBeforeDelete(QueueName name, boolean isConditional) {
-        CompletableFuture<QueueCounts> counts = fetchCounts(name).toCompletableFuture();
-        if (!isConditional) {
-            // The counts only appear in the response, so do not wait indefinitely for a leader.
-            Cancellable timeout = services.timers().schedule(() -> counts.complete(ZERO_COUNTS), COUNTS_TIMEOUT_NANOS);
-            counts.whenComplete((fetched, error) -> timeout.cancel());
-        }
-        return counts.exceptionallyCompose(error -> {
-            if (!isNotFound(error)) {
-                return failed(DefinitionSubmitter.translate(error));
-            }
-            return isConditional
-                    ? refused(
-                            Kind.PRECONDITION_FAILED,
-                            "queue " + name + " has no leader: whether it is empty or used is not known")
-                    : CompletableFuture.completedFuture(ZERO_COUNTS);
+            return deletions.delete(name, image.owner(name), ifUnused, ifEmpty);
         });
     }
 
@@ -345,7 +310,8 @@ final class QueueDeclarations {
         return services.definitions()
                 .fetchLatest()
                 .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
-                        ? internal.submit(new DefinitionChange.DeleteQueue(name))
+                        ? new QueueDeletions(services, internal)
+                                .deleteExclusive(name, image.owner(name))
                                 .thenApply(outcome -> true)
                         : CompletableFuture.completedFuture(true))
                 .exceptionallyCompose(error -> {
@@ -368,11 +334,6 @@ final class QueueDeclarations {
                 : services.definitions()
                         .fetchLatest()
                         .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
-    }
-
-    private static boolean isNotFound(Throwable error) {
-        return DefinitionSubmitter.translate(error) instanceof BrokerException refusal
-                && refusal.kind() == Kind.NOT_FOUND;
     }
 
     private static boolean isLocked(DefinitionsImage image, QueueName name, String owner) {

@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.runtime.HeapBudget;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -47,6 +48,13 @@ public final class ChangeProposer {
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {
+        if (!new FeatureFlags(store.cluster()).isEnabled(Feature.ATOMIC_DELETION)) {
+            if (change instanceof DefinitionChange.DeleteQueueIfOwner delete) {
+                return deleteByIncarnation(delete, author);
+            } else if (change instanceof DefinitionChange.DeleteParameterIfEqual delete) {
+                return propose(delete.unconditional(), author);
+            }
+        }
         if (!(change instanceof DefinitionChange.DeclareQueue declare)) {
             return proposer.apply(new ClusterCommand.Define(change), author);
         }
@@ -58,6 +66,20 @@ public final class ChangeProposer {
             }
             return CompletableFuture.completedFuture(outcome);
         });
+    }
+
+    /** Checks the owner locally, and deletes exactly that queue with a command that older releases can apply. */
+    private CompletionStage<Outcome> deleteByIncarnation(DefinitionChange.DeleteQueueIfOwner delete, String author) {
+        ClusterImage image = store.cluster();
+        Outcome expected = delete.applyTo(image.definitions()).outcome();
+        QueuePlacement placement = image.placement(delete.queue());
+        if (expected.isRefused() || placement == null) {
+            return CompletableFuture.completedFuture(expected);
+        }
+        return proposer.apply(new ClusterCommand.Delete(List.of(placement.incarnation())), author)
+                .thenApply(outcome -> outcome.isRefused()
+                        ? Outcome.refused(RefusalKind.NOT_FOUND, "no queue " + delete.queue())
+                        : outcome);
     }
 
     private ClusterCommand declareCommand(DefinitionChange.DeclareQueue declare, ClusterImage image) {

@@ -146,6 +146,14 @@ public sealed interface ClusterCommand {
         public record Step(long incarnation, long epoch) {}
     }
 
+    /**
+     * Deletes a queue whose leader has checked the conditions, and keeps them true until its epoch ends. Requires
+     * {@link Feature#ATOMIC_DELETION}.
+     *
+     * @param ifEmpty whether the queue had to be empty, so that pending publishes must not be confirmed
+     */
+    record DeleteChecked(long incarnation, long epoch, boolean ifEmpty) implements ClusterCommand {}
+
     /** Assigns a cluster-wide singleton task to a node. Refused while a live node owns the task. */
     record TakeTask(String task, NodeName node, long boot) implements ClusterCommand {}
 

@@ -208,6 +208,14 @@ public final class CommandCodec {
                 Form.class,
                 (out, c) -> out.putList(c.changes(), ChangeCodec::write),
                 in -> new Form(in.getList(ChangeCodec::read)));
+        register(
+                32,
+                ClusterCommand.DeleteChecked.class,
+                (out, c) -> {
+                    writeNumbers(out, c.incarnation(), c.epoch());
+                    out.putFlag(c.ifEmpty());
+                },
+                in -> new ClusterCommand.DeleteChecked(in.getVarint(), in.getVarint(), in.getFlag()));
     }
 
     private static void registerClusterCommands() {

@@ -77,6 +77,7 @@ final class CommandRules {
             rule(ClusterCommand.ChangeMember.class, QuorumGroupRules::changeMember),
             rule(Delete.class, CommandRules::delete),
             rule(Expire.class, CommandRules::expire),
+            rule(ClusterCommand.DeleteChecked.class, CommandRules::deleteChecked),
             rule(ForceLeader.class, CommandRules::forceLeader),
             rule(RaiseGeneration.class, CommandRules::raiseGeneration),
             rule(TakeTask.class, NodeRules::takeTask),
@@ -323,6 +324,16 @@ final class CommandRules {
         return queues.isEmpty()
                 ? stale("no such queue or leadership any more")
                 : edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, List.of()));
+    }
+
+    private static Outcome deleteChecked(ClusterEdit edit, ClusterCommand.DeleteChecked command) {
+        QueuePlacement placement = edit.placement(command.incarnation());
+        if (placement == null || placement.epoch() != command.epoch()) {
+            return stale("no such queue or leadership any more");
+        } else if (command.ifEmpty() && !placement.abandoned().isEmpty()) {
+            return stale("a replica may have messages that the leader lacks");
+        }
+        return define(edit, new Define(new DefinitionChange.DeleteQueue(placement.queue())));
     }
 
     private static Outcome forceLeader(ClusterEdit edit, ForceLeader command) {

@@ -74,6 +74,8 @@ public enum Feature {
     DELAYED_RETRY("Delay the redelivery of requeued messages"),
     /** An older node cannot decode a publish that has an accept time. */
     MESSAGE_AGE("Record when queues accept their messages"),
+    /** An older node cannot decode conditional deletions, and always deletes a delay queue with its exchange. */
+    ATOMIC_DELETION("Check the conditions of a deletion where it takes effect"),
     /** An older node cannot store a pause, and would continue to deliver. */
     QUEUE_PAUSE("Pause and resume the deliveries of a queue");
 

@@ -19,6 +19,11 @@ public interface MetadataStore extends Definitions {
      */
     CompletionStage<Outcome> propose(ClusterCommand command);
 
+    /** Proposes a command on behalf of a user. The author is only used in events. */
+    default CompletionStage<Outcome> propose(ClusterCommand command, String author) {
+        return propose(command);
+    }
+
     /** Returns a future of metadata that includes every command acknowledged by any node before this call. */
     CompletionStage<ClusterImage> clusterUpToDate();
 

@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -13,9 +14,12 @@ import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ final class ClusterQueue implements QueueHandle {
     private static final long STATISTICS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final QueueRoute route;
+    private final OriginContext context;
     private final PublisherOrigins publishers;
     private final OriginSubscriptions subscriptions;
     private final LeaderQueryClient queries;
@@ -36,6 +41,7 @@ final class ClusterQueue implements QueueHandle {
 
     ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient queries) {
         this.route = route;
+        this.context = context;
         this.publishers = new PublisherOrigins(route, context);
         this.usage = new LocalUsage(context.clock);
         this.subscriptions = new OriginSubscriptions(route, context, service, usage);
@@ -92,8 +98,9 @@ final class ClusterQueue implements QueueHandle {
         subscriptions.connect();
     }
 
-    void onDeleted() {
-        route.markDeleted();
+    /** @param wasEmpty see {@link QueueRoute#wasDeletedAsEmpty} */
+    void onDeleted(boolean wasEmpty) {
+        route.markDeleted(wasEmpty);
         publishers.onQueueDeleted();
         subscriptions.onQueueDeleted();
     }
@@ -168,5 +175,19 @@ final class ClusterQueue implements QueueHandle {
     public CompletionStage<@Nullable QueueStatistics> statistics() {
         return queries.send(route, new LeaderQuery.Statistics(), STATISTICS_TIMEOUT_NANOS)
                 .handle((stats, failure) -> failure == null ? stats : null);
+    }
+
+    @Override
+    public @Nullable CompletionStage<DeletionRequest.Result> deleteIf(DeletionRequest request) {
+        return new FeatureFlags(context.store.cluster()).isEnabled(Feature.ATOMIC_DELETION)
+                ? queries.send(route, new LeaderQuery.Delete(request), deadlineNanos)
+                : null;
+    }
+
+    @Override
+    public CompletionStage<Long> drainDeadLetters() {
+        return route.leader().node() == null
+                ? CompletableFuture.completedFuture(0L)
+                : new DeadLetterDrain(this, queries.executor(), context.clock).start();
     }
 }

@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.QueueDirectory;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -159,7 +160,9 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         for (ClusterDelta.PlacementChange change : delta.placements()) {
             QueuePlacement after = change.after();
             if (after == null) {
-                remove(change.incarnation());
+                remove(
+                        change.incarnation(),
+                        delta.command() instanceof ClusterCommand.DeleteChecked delete && delete.ifEmpty());
             } else {
                 put(after, image);
             }
@@ -170,7 +173,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         context.setNodeNumbers(NodeNumbers.of(image));
         byIncarnation.keySet().forEach(incarnation -> {
             if (image.placement(incarnation) == null) {
-                remove(incarnation);
+                remove(incarnation, false);
             }
         });
         image.placements().values().forEach(placement -> put(placement, image));
@@ -190,16 +193,16 @@ public final class ClusterQueueDirectory implements QueueDirectory {
                         new QueueRoute(placement, isDurable, context.self()), context, remoteService, queries));
         ClusterQueue replaced = queues.put(placement.queue(), created);
         if (replaced != null && replaced != created) {
-            replaced.onDeleted();
+            replaced.onDeleted(false);
             byIncarnation.remove(replaced.route().incarnation(), replaced);
         }
     }
 
-    private void remove(long incarnation) {
+    private void remove(long incarnation, boolean wasEmpty) {
         ClusterQueue queue = byIncarnation.remove(incarnation);
         if (queue != null) {
             queues.remove(queue.name(), queue);
-            queue.onDeleted();
+            queue.onDeleted(wasEmpty);
         }
     }
 

@@ -1,21 +1,24 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.Retries;
-import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.Leadership;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** An infrequent query to a queue's leader, with the encoding of its response of type {@code T}. */
 sealed interface LeaderQuery<T> {
-    /** Executes the query on the queue's executor. */
-    T execute(QueueLeader leader);
+    /** Executes the query on the queue's executor. If the stage fails, the query is retried. */
+    CompletionStage<T> execute(Leadership leader);
 
     /** Whether the query counts as a use of the queue, and so is refused while an unused queue is being deleted. */
     default boolean countsAsUse() {
@@ -37,12 +40,18 @@ sealed interface LeaderQuery<T> {
 
     T decodeResponse(ByteBuffer in);
 
-    static LeaderQuery<?> of(byte typeCode) {
+    /** @param in the rest of the request, after the incarnation and the epoch */
+    static LeaderQuery<?> of(byte typeCode, ByteBuffer in) {
         return switch (typeCode) {
             case 1 -> new Counts();
             case 2 -> new Purge();
             case 3 -> new Statistics();
             case 4 -> new Demand(null);
+            case 7 ->
+                new Delete(new DeletionRequest(
+                        in.get() != 0,
+                        in.get() != 0,
+                        StandardCharsets.UTF_8.decode(in).toString()));
             default -> throw new IllegalArgumentException("query " + typeCode);
         };
     }
@@ -50,8 +59,8 @@ sealed interface LeaderQuery<T> {
     /** Counts messages and consumers. */
     record Counts() implements LeaderQuery<QueueCounts> {
         @Override
-        public QueueCounts execute(QueueLeader leader) {
-            return leader.counts();
+        public CompletionStage<QueueCounts> execute(Leadership leader) {
+            return CompletableFuture.completedFuture(leader.queue().counts());
         }
 
         @Override
@@ -82,8 +91,8 @@ sealed interface LeaderQuery<T> {
     /** Removes and counts all ready messages. Retrying is safe, but the retry counts only newer messages. */
     record Purge() implements LeaderQuery<Long> {
         @Override
-        public Long execute(QueueLeader leader) {
-            return leader.purge();
+        public CompletionStage<Long> execute(Leadership leader) {
+            return CompletableFuture.completedFuture(leader.queue().purge());
         }
 
         @Override
@@ -102,11 +111,49 @@ sealed interface LeaderQuery<T> {
         }
     }
 
+    /** Deletes the queue if it meets the conditions. Requires the feature flag {@code atomic_deletion}. */
+    record Delete(DeletionRequest request) implements LeaderQuery<DeletionRequest.Result> {
+        @Override
+        public CompletionStage<DeletionRequest.Result> execute(Leadership leader) {
+            return leader.deleteIf(request);
+        }
+
+        @Override
+        public byte typeCode() {
+            return 7;
+        }
+
+        @Override
+        public ByteBuffer encodeRequest(long incarnation, long epoch) {
+            ByteBuffer head = LeaderQuery.super.encodeRequest(incarnation, epoch);
+            byte[] author = request.author().getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(head.remaining() + 2 + author.length)
+                    .put(head)
+                    .put((byte) (request.ifUnused() ? 1 : 0))
+                    .put((byte) (request.ifEmpty() ? 1 : 0))
+                    .put(author)
+                    .flip();
+        }
+
+        @Override
+        public ByteBuffer encodeResponse(DeletionRequest.Result response) {
+            return ByteBuffer.allocate(9)
+                    .put((byte) response.status().ordinal())
+                    .putLong(response.messageCount())
+                    .flip();
+        }
+
+        @Override
+        public DeletionRequest.Result decodeResponse(ByteBuffer in) {
+            return new DeletionRequest.Result(DeletionRequest.Status.values()[in.get()], in.getLong());
+        }
+    }
+
     /** Queries whether consumers are waiting for messages. The callback is used only if the leader is local. */
     record Demand(@Nullable Runnable onConsumersGone) implements LeaderQuery<QueueDemand> {
         @Override
-        public QueueDemand execute(QueueLeader leader) {
-            return leader.demand(onConsumersGone);
+        public CompletionStage<QueueDemand> execute(Leadership leader) {
+            return CompletableFuture.completedFuture(leader.queue().demand(onConsumersGone));
         }
 
         @Override
@@ -144,8 +191,8 @@ sealed interface LeaderQuery<T> {
         private static final long NO_TIMESTAMP = Long.MIN_VALUE;
 
         @Override
-        public QueueStatistics execute(QueueLeader leader) {
-            return leader.statistics();
+        public CompletionStage<QueueStatistics> execute(Leadership leader) {
+            return CompletableFuture.completedFuture(leader.queue().statistics());
         }
 
         @Override

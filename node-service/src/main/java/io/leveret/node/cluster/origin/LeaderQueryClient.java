@@ -51,6 +51,10 @@ final class LeaderQueryClient {
         this.claimQueries = new ClaimQueries(context, executor, requests, subscriptions);
     }
 
+    SerialExecutor executor() {
+        return executor;
+    }
+
     ClaimQueries claimQueries() {
         return claimQueries;
     }
@@ -155,7 +159,13 @@ final class LeaderQueryClient {
                 if (query.countsAsUse()) {
                     leadership.onDeclared();
                 }
-                response.complete(query.execute(leadership.queue()));
+                query.execute(leadership).whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        response.complete(result);
+                    } else {
+                        response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
+                    }
+                });
             }
         };
         // Always enqueue, even on the same loop, so that tasks already submitted to the leader run first.
@@ -170,8 +180,9 @@ final class LeaderQueryClient {
         } else if (typeCode == ClaimQueries.TYPE_CODE) {
             return CompletableFuture.completedFuture(claimQueries.respond(payload));
         }
-        LeaderQuery<?> query = LeaderQuery.of(typeCode);
-        return executeAndEncode(payload.getLong(), payload.getLong(), query);
+        long incarnation = payload.getLong();
+        long epoch = payload.getLong();
+        return executeAndEncode(incarnation, epoch, LeaderQuery.of(typeCode, payload));
     }
 
     private <T> CompletionStage<ByteBuffer> executeAndEncode(long incarnation, long epoch, LeaderQuery<T> query) {

@@ -68,7 +68,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     public void open(@Nullable Claim claim) {
         runOnLeader(() -> {
             Leadership leadership = replica.leadership(epoch);
-            if (leadership == null) {
+            if (leadership == null || leadership.isDeleting()) {
                 runOnOrigin(() -> listener.onNotLeader(this));
                 return;
             }

@@ -67,7 +67,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
     boolean open(@Nullable Claim claim) {
         Leadership leadership = replica.leadership(epoch);
-        if (leadership == null) {
+        if (leadership == null || leadership.isDeleting()) {
             send(RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, sessionId));
             return false;
         }

@@ -37,7 +37,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
 
     void publish(Publisher publisher, long number, Message message) {
         PublisherOrigin origin = getOrOpen(publisher);
-        if (route.leader().isLost() && publisher.deadLetterSource() == null) {
+        if ((route.leader().isLost() || route.wasDeletedAsEmpty()) && publisher.deadLetterSource() == null) {
             publisher.onPublishResult(number, false);
         } else {
             origin.publish(number, message, false);
@@ -116,12 +116,15 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     void onQueueDeleted() {
-        byChannel.values().forEach(origin -> origin.executor().execute(origin::onQueueDeleted));
+        byChannel.values().forEach(origin -> origin.executor().execute(() -> connect(origin)));
     }
 
     private void connect(PublisherOrigin origin) {
         LeaderAndEpoch leader = route.leader();
         if (route.isDeleted()) {
+            if (route.wasDeletedAsEmpty()) {
+                origin.nackAll();
+            }
             origin.onQueueDeleted();
         } else if (leader.isLost()) {
             origin.nackAll();

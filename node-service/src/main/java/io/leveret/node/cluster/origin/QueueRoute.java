@@ -15,6 +15,7 @@ final class QueueRoute {
     private volatile NodeName homeNode;
 
     private volatile boolean isDeleted;
+    private volatile boolean wasDeletedAsEmpty;
 
     QueueRoute(QueuePlacement placement, boolean isDurable, NodeName self) {
         this.name = placement.queue();
@@ -61,7 +62,13 @@ final class QueueRoute {
         return !current.isSameLeader(previous);
     }
 
-    void markDeleted() {
+    /** Whether the queue was deleted on condition that it was empty, so that no message may be dropped with it. */
+    boolean wasDeletedAsEmpty() {
+        return wasDeletedAsEmpty;
+    }
+
+    void markDeleted(boolean wasEmpty) {
+        wasDeletedAsEmpty = wasEmpty;
         isDeleted = true;
     }
 

@@ -386,7 +386,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return result;
     }
 
-    private CompletionStage<Outcome> propose(ClusterCommand command, String author) {
+    @Override
+    public CompletionStage<Outcome> propose(ClusterCommand command, String author) {
         CompletableFuture<Outcome> result = proposer.propose(command, author, clock.nanoTime());
         wake();
         return result;

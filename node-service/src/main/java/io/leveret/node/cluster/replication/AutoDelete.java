@@ -16,9 +16,16 @@ final class AutoDelete {
     /** How long to wait for a disconnected consumer to return. Live nodes normally reconnect much faster. */
     static final long RECONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long DEAD_LETTER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Declarations wait for so many polls. After that the target is considered stuck, and polling slows down. */
+    private static final int MAX_QUICK_POLLS = 100;
+
     /** Operations provided by the queue's leader. Called on the queue's executor. */
     interface Host {
         boolean hasConsumers();
+
+        /** Returns true if the deletion must wait, because it would drop pending dead letters. */
+        boolean postponeForDeadLetters();
 
         /** Passes the result of {@link UsageSource#idleNanos} to the callback, on the queue's executor. */
         void queryUsage(LongConsumer callback);
@@ -39,7 +46,7 @@ final class AutoDelete {
     private boolean isAwaitingConsumers;
 
     private boolean isDecisionPending;
-    /** Whether the last consumer left voluntarily, and only an unresponsive node is delaying the deletion. */
+    /** Whether the last consumer left voluntarily, and only an unresponsive node or dead letters delay the deletion. */
     private boolean isDeletionOverdue;
 
     /** Id of the current usage query. Results of earlier queries are ignored. */
@@ -54,6 +61,10 @@ final class AutoDelete {
         this.graceNanos = graceNanos;
         this.seesAllConsumers = isFirstLeader;
         this.host = host;
+    }
+
+    boolean seesAllConsumers() {
+        return seesAllConsumers;
     }
 
     /** Called when a consumer is disconnected involuntarily, and may reconnect. */
@@ -71,8 +82,7 @@ final class AutoDelete {
         if (isLost) {
             scheduleCheck(RECONNECT_GRACE_NANOS);
         } else if (seesAllConsumers) {
-            isAwaitingConsumers = false;
-            host.delete(false);
+            deleteAfterDeadLetters(false, 0);
         } else {
             isDecisionPending = true;
             deleteIfUnused();
@@ -90,13 +100,13 @@ final class AutoDelete {
         }
     }
 
-    /** Whether the last consumer has left and other nodes are being checked for more. Declarations must wait. */
+    /** Whether the last consumer has left, and the deletion is likely to follow shortly. Declarations must wait. */
     boolean isDecisionPending() {
         return isDecisionPending;
     }
 
     /**
-     * Called when a client declares the queue. Cancels a deletion that an unresponsive node has delayed, because
+     * Called when a client declares the queue. Cancels a deletion that is overdue, because
      * otherwise the declaration would have created a new queue, which is kept until it has had a consumer.
      */
     void onDeclared() {
@@ -152,8 +162,23 @@ final class AutoDelete {
             isDeletionOverdue |= !hasWaited && idleNanos == UsageSource.UNKNOWN;
             scheduleCheck(RECONNECT_GRACE_NANOS);
         } else {
+            deleteAfterDeadLetters(hasWaited, hasWaited ? MAX_QUICK_POLLS : 0);
+        }
+    }
+
+    private void deleteAfterDeadLetters(boolean hasWaited, int pollCount) {
+        isDecisionPending = false;
+        if (host.hasConsumers()) {
+            isAwaitingConsumers = false;
+        } else if (!host.postponeForDeadLetters()) {
             isAwaitingConsumers = false;
             host.delete(hasWaited);
+        } else if (pollCount < MAX_QUICK_POLLS) {
+            isDecisionPending = true;
+            timer = executor.schedule(() -> deleteAfterDeadLetters(hasWaited, pollCount + 1), DEAD_LETTER_POLL_NANOS);
+        } else {
+            isDeletionOverdue = true;
+            scheduleCheck(RECONNECT_GRACE_NANOS);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
@@ -76,6 +77,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final LeaderDriver driver;
     private final AdmissionQueue admission;
     private final QueueDeleter deleter;
+    private final ConditionalDeleter conditionalDeleter;
     private final AutoDelete autoDelete;
     private final CorruptBodyRepairer bodyRepairer;
     private final LastCommitTracker commitTracker;
@@ -140,6 +142,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.admission = new AdmissionQueue(
                 replica, core, this::handleOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
+        this.conditionalDeleter = new ConditionalDeleter(replica, core, queue);
         // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
         this.autoDelete = new AutoDelete(
                 replica.executor(),
@@ -171,6 +174,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             core.enableEviction(context.eviction);
         }
         restoreHandler.start();
+        conditionalDeleter.start();
         queue.setPaused(policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         driver.start(context.isPaused(), policy.duplicates());
@@ -229,6 +233,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void handleOriginMessage(OriginMessage.ToLeader message) {
+        if (conditionalDeleter.isFenced()) {
+            core.refuse(message);
+            return;
+        }
         if (message instanceof OriginMessage.Publish publish && publish.mayLinger()) {
             flushScheduler.setLingering(true);
             disk.loop().onLingeringPublish();
@@ -242,7 +250,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> future) {
-        if (driver.mode() == QueueMode.SERVING) {
+        if (conditionalDeleter.isFenced()) {
+            future.completeExceptionally(new QueueUnavailableException("the queue is being deleted"));
+        } else if (driver.mode() == QueueMode.SERVING) {
             restoreHandler.put(page, future);
             replica.endOfBatchTask().schedule();
         } else {
@@ -438,6 +448,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
         autoDelete.cancel();
         deleter.close();
+        conditionalDeleter.close();
         restoreHandler.close();
         bodyRepairer.close();
         windows.close();
@@ -454,7 +465,17 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */
     public boolean isDeletionPending() {
-        return deleter.isDeleting() || autoDelete.isDecisionPending();
+        return isDeleting() || autoDelete.isDecisionPending();
+    }
+
+    /** Returns whether this leader has proposed to delete the queue, and therefore accepts no subscriptions. */
+    public boolean isDeleting() {
+        return deleter.isDeleting() || conditionalDeleter.isFenced();
+    }
+
+    /** See {@link ConditionalDeleter#deleteIf}. */
+    public CompletionStage<DeletionRequest.Result> deleteIf(DeletionRequest request) {
+        return conditionalDeleter.deleteIf(request, autoDelete.seesAllConsumers());
     }
 
     /** Closes a consumer whose peer link has closed. Delays auto-deletion, as the consumer may reconnect shortly. */
@@ -467,6 +488,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Called when a client declares the queue. */
     public void onDeclared() {
+        deleter.onUsed();
         autoDelete.onDeclared();
     }
 

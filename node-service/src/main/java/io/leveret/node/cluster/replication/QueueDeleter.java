@@ -1,5 +1,8 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.runtime.Cancellable;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +32,11 @@ final class QueueDeleter implements AutoDelete.Host {
 
     private boolean isClosed;
 
+    /** The end of the log when pending dead letters first postponed the deletion, or null. */
+    private @Nullable MessageId postponedAt;
+
+    private long deliveriesWhenPostponed;
+
     QueueDeleter(ReplicaComponents replica, QueueLeader queue, long epoch) {
         this.replica = replica;
         this.context = replica.context();
@@ -43,13 +51,15 @@ final class QueueDeleter implements AutoDelete.Host {
 
     /** Called when the leader has seen no use of the queue for its expiry period. */
     void onExpired() {
-        if (isCheckingExpiry || isDeleting()) {
+        if (isCheckingExpiry || isDeleting() || postponeForDeadLetters()) {
             return;
         }
         isCheckingExpiry = true;
         queryUsage(idleNanos -> {
             isCheckingExpiry = false;
-            if (idleNanos != UsageSource.UNKNOWN && queue.confirmExpiry(Math.max(0, idleNanos))) {
+            if (idleNanos != UsageSource.UNKNOWN
+                    && queue.confirmExpiry(Math.max(0, idleNanos))
+                    && !postponeForDeadLetters()) {
                 LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
                 context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
                 proposeExpiry();
@@ -61,6 +71,28 @@ final class QueueDeleter implements AutoDelete.Host {
     private void proposeExpiry() {
         context.proposals.expire(replica.incarnation(), epoch);
         expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);
+    }
+
+    /** Called when a client declares the queue, after which a deletion must also wait for newer dead letters. */
+    void onUsed() {
+        postponedAt = null;
+    }
+
+    /** Ignores messages that arrived after the deletion became due, or a steady stream would keep the queue forever. */
+    @Override
+    public boolean postponeForDeadLetters() {
+        QueueStatistics stats = queue.statistics();
+        LiveMessage oldest = replica.state().queue().live().first();
+        if (stats.pendingDeadLetters() == 0 || oldest == null) {
+            postponedAt = null;
+            return false;
+        }
+        long deliveries = stats.delivered() + stats.gets();
+        if (postponedAt == null || deliveries != deliveriesWhenPostponed) {
+            postponedAt = replica.state().end();
+            deliveriesWhenPostponed = deliveries;
+        }
+        return oldest.id().compareTo(postponedAt) <= 0;
     }
 
     @Override

@@ -63,6 +63,11 @@ class CodecTest {
             new DefinitionChange.ResumeQueue(Q, new QueuePause(1, 3)),
             new DefinitionChange.ResumeQueue(Q, null));
 
+    private static final List<DefinitionChange> CONDITIONAL_DELETIONS = List.of(
+            new DefinitionChange.DeleteQueueIfOwner(Q, null),
+            new DefinitionChange.DeleteQueueIfOwner(Q, new QueueOwner(new NodeName("n"), 2, 9)),
+            new DefinitionChange.DeleteParameterIfEqual(new ParameterDefinition(V, "shovel", "s", TABLE, null)));
+
     /** One change of each other kind. Each can be applied after the earlier ones. */
     private static List<DefinitionChange> changes() {
         BindingDefinition binding = new BindingDefinition(X, new Destination(Kind.QUEUE, "q"), "key", TABLE);
@@ -109,8 +114,9 @@ class CodecTest {
     @Test
     void everyKindOfChangeIsDecodedAsItWasEncoded() {
         List<Class<?>> kinds = new ArrayList<>();
-        for (DefinitionChange change :
-                Stream.concat(changes().stream(), PAUSES.stream()).toList()) {
+        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_DELETIONS)
+                .flatMap(List::stream)
+                .toList()) {
             byte[] bytes = encoded(change);
             RecordReader in = new RecordReader(bytes);
             DefinitionChange back = ChangeCodec.read(in);

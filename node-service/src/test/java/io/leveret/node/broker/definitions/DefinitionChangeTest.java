@@ -23,7 +23,10 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DefinitionChangeTest {
     private static final VhostName V = new VhostName("/");
@@ -315,5 +318,43 @@ class DefinitionChangeTest {
         image = whole;
         apply(new DefinitionChange.DeleteVhost(V));
         assertThat(bytes(image)).isEqualTo(bytes(DefinitionsImage.EMPTY));
+    }
+
+    @Test
+    void conditionalDeletionKeepsReplacedParameter() {
+        vhost();
+        ParameterDefinition completed = new ParameterDefinition(V, "shovel", "s", Map.of("src-queue", "a"), null);
+        ParameterDefinition next = new ParameterDefinition(V, "shovel", "s", Map.of("src-queue", "b"), null);
+        apply(new DefinitionChange.PutParameter(next));
+
+        assertThat(apply(new DefinitionChange.DeleteParameterIfEqual(completed)))
+                .isEqualTo(Outcome.UNCHANGED);
+        assertThat(apply(new DefinitionChange.DeleteParameterIfEqual(next))).isEqualTo(Outcome.DELETED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void delayQueueOutlivesAllButUnconditionalDeletions(boolean isFlagEnabled) {
+        vhost();
+        apply(new DefinitionChange.SetFeatureFlag("atomic_deletion", isFlagEnabled));
+        ExchangeDefinition exchange = new ExchangeDefinition(x("later"), DelayQueue.TYPE, false, true, false, Map.of());
+        apply(new DefinitionChange.DeclareQueue(DelayQueue.of(exchange), null));
+        apply(new DefinitionChange.DeclareExchange(exchange));
+        Predicate<DefinitionChange> keepsQueue = change -> {
+            DefinitionsImage after = change.applyTo(image).image();
+            assertThat(after.exchange(x("later"))).isNull();
+            return after.queue(DelayQueue.nameFor(x("later"))) != null;
+        };
+
+        assertThat(keepsQueue.test(new DefinitionChange.DeleteExchange(x("later"), false)))
+                .isFalse();
+        assertThat(keepsQueue.test(new DefinitionChange.DeleteVhost(V))).isFalse();
+        assertThat(keepsQueue.test(new DefinitionChange.DeleteExchange(x("later"), true)))
+                .isEqualTo(isFlagEnabled);
+        assertThat(keepsQueue.test(new DefinitionChange.DeleteLost(List.of(), List.of(x("later")))))
+                .isEqualTo(isFlagEnabled);
+        queue("q", Map.of());
+        bind("later", Kind.QUEUE, "q");
+        assertThat(keepsQueue.test(new DefinitionChange.DeleteQueue(q("q")))).isEqualTo(isFlagEnabled);
     }
 }

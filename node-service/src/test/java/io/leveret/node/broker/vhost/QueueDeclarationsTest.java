@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Declaring, locking and deleting queues. */
 class QueueDeclarationsTest extends VhostFixture {
@@ -225,5 +227,22 @@ class QueueDeclarationsTest extends VhostFixture {
         assertRefused(vhost.declareExchangePassive("e"), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.bindQueue("q", "e", "", Map.of(), ME), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.deleteQueue("q", false, false, ME), Kind.INTERNAL_ERROR, "no majority");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lateDeletionKeepsQueueOfNextOwner(boolean isConnectionClose) {
+        QueueName name = now(vhost.declareQueue(exclusive("x"), ME)).name();
+        QueueDefinition queue = definitions.image().queue(name);
+        definitions.setSlow(true);
+        CompletionStage<?> deletion =
+                isConnectionClose ? vhost.deleteExclusiveQueues(ME) : vhost.deleteQueue("x", false, false, ME);
+
+        definitions.agree(new DefinitionChange.DeleteQueue(name));
+        definitions.agree(new DefinitionChange.DeclareQueue(queue, QueueOwner.parse(OTHER)));
+        definitions.setSlow(false);
+
+        assertThat(deletion.toCompletableFuture()).isCompleted();
+        assertThat(definitions.image().owner(name)).isEqualTo(QueueOwner.parse(OTHER));
     }
 }

@@ -16,7 +16,13 @@ class AutoDeleteTest implements AutoDelete.Host {
     private final ManualExecutor loop = new ManualExecutor();
     private final ArrayDeque<LongConsumer> queries = new ArrayDeque<>();
     private boolean hasConsumers;
+    private boolean hasDeadLetters;
     private boolean isDeleted;
+
+    @Override
+    public boolean postponeForDeadLetters() {
+        return hasDeadLetters;
+    }
 
     @Override
     public boolean hasConsumers() {
@@ -85,5 +91,27 @@ class AutoDeleteTest implements AutoDelete.Host {
         queue.configure(QueueMode.PAUSED);
         queries.remove().accept(0);
         assertThat(isDeleted).isFalse();
+    }
+
+    @Test
+    void waitsForPendingDeadLetters() {
+        AutoDelete queue = leader(true);
+        hasDeadLetters = true;
+        queue.onLastConsumerLeft(false);
+        assertThat(queue.isDecisionPending()).isTrue();
+
+        for (int i = 0; i < 400; i++) {
+            loop.advanceMillis(20);
+        }
+        queries.remove().accept(0);
+        assertThat(isDeleted).isFalse();
+        assertThat(queue.isDecisionPending())
+                .as("a stuck target blocks declarations")
+                .isFalse();
+
+        hasDeadLetters = false;
+        loop.advanceMillis(RETURN_MILLIS);
+        queries.remove().accept(0);
+        assertThat(isDeleted).isTrue();
     }
 }

@@ -242,6 +242,10 @@ public final class QueueResource {
         String note = describeContents(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
+            QueueHandle handle = resources.context().queues().find(name);
+            if (handle != null) {
+                Await.result(handle.drainDeadLetters());
+            }
             // Bypass the ownership check, so that the CLI can delete another connection's exclusive queue.
             return resources
                     .submitAndRespond(request, new DefinitionChange.DeleteQueue(name))
