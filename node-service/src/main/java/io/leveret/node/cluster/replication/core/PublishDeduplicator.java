@@ -14,6 +14,7 @@ final class PublishDeduplicator {
     private final LeaderOutput output;
     private final ProtocolRules rules;
     private final long plannedSinceEpoch;
+    private boolean wasDroppedForKey;
 
     /** @param plannedSinceEpoch see {@link Handover#plannedSinceEpoch()} */
     PublishDeduplicator(LeaderLog log, LeaderOutput output, long plannedSinceEpoch, ProtocolRules rules) {
@@ -24,9 +25,15 @@ final class PublishDeduplicator {
         this.plannedSinceEpoch = plannedSinceEpoch;
     }
 
+    /** Whether the last {@link #process} dropped its publish for a known key. */
+    boolean wasDroppedForKey() {
+        return wasDroppedForKey;
+    }
+
     /** Returns the event that must be committed before the publish is confirmed, or null if it is rejected. */
     @Nullable
     MessageId process(OriginMessage.Publish publish, OriginChannel channel) {
+        wasDroppedForKey = false;
         ChannelKey key = publish.channel();
         long number = publish.number();
         PublishId deadLetterId = publish.message().publishId();
@@ -47,6 +54,7 @@ final class PublishDeduplicator {
 
     /** Drops a publish with a known key. Returns the event that it waits for, until which its original may be undone. */
     private MessageId dropForKey(OriginMessage.Publish publish, PublishId publishId) {
+        wasDroppedForKey = true;
         if (publish.firstEpoch() != 0
                 && publish.firstEpoch() < log.epoch()
                 && state.dedupe().resentId(publishId) == null) {

@@ -121,11 +121,12 @@ final class PublisherSessions {
         long number = publish.number();
         long previousNumber = channel.lastNumber;
         channel.lastNumber = number;
-        boolean isPersistent = publish.message().isPersistent() && state.isDurable();
         MessageId awaitedEvent = deduplicator.process(publish, channel);
+        // A duplicate's confirm also vouches for its original, which may be persistent even if the duplicate is not.
+        boolean needsFsync = state.isDurable() && (publish.message().isPersistent() || deduplicator.wasDroppedForKey());
         if (awaitedEvent == null) {
             output.sendResult(key, number, number, false);
-        } else if (isPersistent && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
+        } else if (needsFsync && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
             awaitingFsync.add(awaitedEvent, channel, number, previousNumber);
         } else {
             awaitingReceipt.add(awaitedEvent, channel, number, previousNumber);
