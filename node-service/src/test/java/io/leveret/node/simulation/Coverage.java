@@ -1,6 +1,7 @@
 package io.leveret.node.simulation;
 
 import io.leveret.node.cluster.metadata.Promotion;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -40,8 +41,11 @@ final class Coverage {
     long releasedFiles;
     long copiedBytes;
     final Map<Promotion.Kind, Integer> promotions = new HashMap<>();
+    /** The scenarios that occurred, each with its first seed. */
+    final Map<Scenario, Long> scenarios = new EnumMap<>(Scenario.class);
 
-    void add(Ledger ledger) {
+    void add(Ledger ledger, long seed) {
+        ledger.scenarios.seen().forEach(scenario -> scenarios.put(scenario, seed));
         confirmed += ledger.confirmedCount();
         refused += ledger.refusedCount();
         acked += ledger.ackedCount();
@@ -83,6 +87,7 @@ final class Coverage {
         epochs += other.epochs;
         releasedFiles += other.releasedFiles;
         copiedBytes += other.copiedBytes;
+        other.scenarios.forEach(scenarios::putIfAbsent);
         other.promotions.forEach((kind, count) -> promotions.merge(kind, count, Integer::sum));
     }
 
@@ -101,6 +106,6 @@ final class Coverage {
                 + ", takeovers " + takeOvers + ", purged " + purged
                 + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins
                 + ", left " + leaves + ", forgotten " + forgets + ", brought back " + broughtBack + ", set aside "
-                + setAside;
+                + setAside + ", scenarios " + scenarios;
     }
 }

@@ -32,6 +32,8 @@ final class DiskAccidents {
     private final Set<NodeName> returning = new HashSet<>();
     /** The generations of the replicas that a command has removed on purpose. */
     private final Set<Long> removed = new HashSet<>();
+    /** The publishes that replicas had when their nodes deleted them. */
+    private final Map<SimulatedDisk.Stream, Set<PublishId>> deletedPublishes = new HashMap<>();
 
     private int stores = 1;
 
@@ -55,6 +57,7 @@ final class DiskAccidents {
             stop(node, "SET BACK ");
             Volume snapshot = snapshots.remove(node);
             excuse(node.disk, snapshot.disk);
+            excuseDeleted(snapshot.disk);
             node.disk
                     .streams()
                     .forEach(each -> cluster.ledger(each.incarnation()).setBack());
@@ -81,6 +84,16 @@ final class DiskAccidents {
             Set<PublishId> gone = new HashSet<>(lost.origins(each));
             gone.removeAll(kept.origins(each));
             gone.forEach(cluster.ledger(each.incarnation())::corrupt);
+        }
+    }
+
+    /** A deleted replica returns under its old generation, but without what it stored after the snapshot. */
+    private void excuseDeleted(SimulatedDisk snapshot) {
+        for (SimulatedDisk.Stream each : snapshot.streams()) {
+            Set<PublishId> gone = new HashSet<>(deletedPublishes.getOrDefault(each, Set.of()));
+            gone.removeAll(snapshot.origins(each));
+            Ledger ledger = cluster.ledger(each.incarnation());
+            gone.forEach(message -> ledger.deletedFrom(each.generation(), message));
         }
     }
 
@@ -193,7 +206,9 @@ final class DiskAccidents {
 
     /** A node deletes a replica. */
     void deleted(SimulatedNode node, SimulatedDisk.Stream stream) {
-        if (!removed.contains(stream.generation()) && !node.disk.origins(stream).isEmpty()) {
+        Set<PublishId> publishes = node.disk.origins(stream);
+        deletedPublishes.computeIfAbsent(stream, each -> new HashSet<>()).addAll(publishes);
+        if (!removed.contains(stream.generation()) && !publishes.isEmpty()) {
             throw new Violation("I11 node " + node.number + " deletes " + stream + ", which no command has removed");
         }
     }

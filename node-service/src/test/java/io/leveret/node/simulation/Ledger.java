@@ -36,6 +36,8 @@ final class Ledger {
     /** A publish that the leader of an epoch took for a duplicate. It is named by its body. */
     private record Duplicate(String body, long epoch) {}
 
+    final ScenarioDetector scenarios = new ScenarioDetector();
+
     private final boolean isDurable;
     private final Map<Duplicate, MessageId> originals = new HashMap<>();
     private final Map<MessageId, Message> contents = new HashMap<>();
@@ -62,6 +64,9 @@ final class Ledger {
     /** Messages whose record was corrupted on some disk. */
     private final Set<PublishId> corrupt = new HashSet<>();
 
+    /** By generation of a replica that was deleted and returned from a snapshot: the messages that it lost. */
+    private final Map<Long, Set<PublishId>> lostByDeletion = new HashMap<>();
+
     private final List<Lossy> lossy = new ArrayList<>();
     private final Map<Long, List<PublishId>> confirmedWhenRecovered = new HashMap<>();
     private List<Settle> uncommitted = new ArrayList<>();
@@ -75,6 +80,8 @@ final class Ledger {
     private boolean isBackAfterThaw;
     private final Map<PublishId, List<Long>> deliveries = new HashMap<>();
     private final Map<ChannelKey, Long> highestDelivered = new HashMap<>();
+    /** The unconfirmed publishes that a merge brought back. They keep their ids, and so precede later resends. */
+    private final Set<PublishId> mergedUnconfirmed = new HashSet<>();
 
     /** By publish of a dead letter: the origin of the dead letter, which names its message. */
     private final Map<PublishId, PublishId> named = new HashMap<>();
@@ -160,6 +167,11 @@ final class Ledger {
         isSetBack = true;
     }
 
+    /** The replica of this generation no longer counts as a surviving holder of the message. */
+    void deletedFrom(long generation, PublishId message) {
+        lostByDeletion.computeIfAbsent(generation, each -> new HashSet<>()).add(message);
+    }
+
     /** A node brings a replica that the metadata had given up. After a thaw, nobody recognises the duplicates in it. */
     void broughtBack() {
         isBackAfterThaw |= hasThawed;
@@ -190,11 +202,20 @@ final class Ledger {
                 Message message = published.message();
                 messages.put(queued.id(), message.publishId());
                 contents.put(queued.id(), message);
+                scenarios.onPublished(queued.id(), published);
                 ids.computeIfAbsent(message.publishId(), each -> new ArrayList<>())
                         .add(queued.id());
             } else if (queued.event() instanceof QueueEvent.Settled settled) {
                 settled(queued.id(), settled);
             }
+        }
+    }
+
+    /** A leader has merged a message from another replica. */
+    void merged(PublishId message) {
+        scenarios.onMerged(message);
+        if (!confirmed.containsKey(message) && !confirmedDuplicates.contains(message)) {
+            mergedUnconfirmed.add(message);
         }
     }
 
@@ -208,6 +229,7 @@ final class Ledger {
         if (content == null || !SimulatedDuplicates.keyOf(content).equals(SimulatedDuplicates.keyOf(message))) {
             throw new Violation("I17 " + original + " is no message with key " + SimulatedDuplicates.keyOf(message));
         }
+        scenarios.onDeduplicated(message, content);
         originals.put(new Duplicate(new String(message.body(), StandardCharsets.UTF_8), epoch), original);
     }
 
@@ -239,7 +261,10 @@ final class Ledger {
                     deadLetters.computeIfAbsent(id, each -> new ArrayList<>()).add(event);
                     drop(id, event);
                 });
-            case DUPLICATE -> forEach(settled.ids(), duplicates::add);
+            case DUPLICATE -> {
+                forEach(settled.ids(), duplicates::add);
+                forEach(settled.ids(), scenarios::onSettledAsDuplicate);
+            }
             case OVERFLOW, EXPIRED, DELIVERY_LIMIT -> forEach(settled.ids(), id -> drop(id, event));
             default -> {}
         }
@@ -349,8 +374,7 @@ final class Ledger {
                 confirmed.put(message, new Confirm(isPersistent && isDurable, answer.inSync()));
             } else {
                 // The confirm of a duplicate makes the same promise for its original.
-                boolean isStored =
-                        isPersistent && isDurable && contents.get(original).isPersistent();
+                boolean isStored = isDurable && contents.get(original).isPersistent();
                 confirmedDuplicates.add(message);
                 confirmed.putIfAbsent(messages.get(original), new Confirm(isStored, answer.inSync()));
             }
@@ -431,14 +455,29 @@ final class Ledger {
                 && !refused.contains(publishId)
                 && isInOrder
                 && !publishId.isDeadLetter()) {
-            ChannelKey channel = new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
-            long highest = highestDelivered.getOrDefault(channel, 0L);
-            if (publishId.number() < highest) {
-                throw new Violation("I4 " + publishId + " first delivered after number " + highest);
-            }
-            highestDelivered.put(channel, publishId.number());
+            checkOrder(publishId);
         }
         before.add(epoch);
+    }
+
+    /** Checks a first delivery. Only an unconfirmed publish from a returning volume may have overtaken it. */
+    private void checkOrder(PublishId publishId) {
+        ChannelKey channel = channelOf(publishId);
+        long highest = highestDelivered.getOrDefault(channel, 0L);
+        if (publishId.number() < highest) {
+            throw new Violation("I4 " + publishId + " first delivered after number " + highest);
+        }
+        if (!mergedUnconfirmed.contains(publishId)) {
+            highestDelivered.put(channel, publishId.number());
+        }
+        for (PublishId merged : mergedUnconfirmed) {
+            boolean isLater = channelOf(merged).equals(channel) && merged.number() > publishId.number();
+            scenarios.recordIf(isLater && deliveries.containsKey(merged), Scenario.UNCONFIRMED_PUBLISH_OVERTAKES);
+        }
+    }
+
+    private static ChannelKey channelOf(PublishId publishId) {
+        return new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
     }
 
     private void checkAck(
@@ -551,7 +590,9 @@ final class Ledger {
                 boolean isThere = now != null
                         && now.generation() == then.generation()
                         && (confirm.isPersistent() || now.boot() == then.boot());
-                if (isThere || (isAllKept && confirm.isPersistent())) {
+                boolean wasDeleted = lostByDeletion.getOrDefault(then.generation(), Set.of()).contains(message);
+                scenarios.recordIf(isThere && wasDeleted, Scenario.DELETED_REPLICA_SET_BACK);
+                if ((isThere && !wasDeleted) || (isAllKept && confirm.isPersistent())) {
                     throw new Violation("I1 confirmed " + (confirm.isPersistent() ? "persistent " : "transient ")
                             + message + " " + ids.get(message) + " is lost; in sync was " + confirm.inSync());
                 }
@@ -565,9 +606,13 @@ final class Ledger {
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             // A purge also settles messages that its leader did not have.
             boolean isPurged = purges.stream().anyMatch(purge -> id.compareTo(purge) < 0);
-            // Replicas omit the ids of duplicates from their reports, so the leader learns only of the drop event.
-            boolean isDropKnown = duplicates.contains(id)
-                    && dropped.getOrDefault(message, List.of()).stream().anyMatch(event -> Seams.knows(leader, event));
+            // The leader may know only the drop event: replicas omit the ids of duplicates from their reports, and a
+            // deposed leader forgets a purged id if its successor still has the message out for delivery.
+            boolean isDropKnown = dropped.getOrDefault(message, List.of()).stream()
+                    .anyMatch(event -> (duplicates.contains(id) || purges.contains(event)) && Seams.knows(leader, event));
+            scenarios.recordIf(
+                    isDropKnown && isPurged && ids.get(message).stream().noneMatch(each -> Seams.knows(leader, each)),
+                    Scenario.PURGED_ID_UNKNOWN);
             if (expired.contains(id) || isDropKnown || ((isGone || isPurged) && Seams.knows(leader, id))) {
                 return true;
             }

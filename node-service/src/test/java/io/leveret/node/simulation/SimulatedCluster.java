@@ -99,6 +99,7 @@ final class SimulatedCluster {
 
     private final boolean isConsumedAtRest;
     private final double consumeRate;
+    private final long seed;
     private final boolean isTraced;
     private final Map<Long, Ledger> ledgers = new HashMap<>();
     private boolean isAutomatic;
@@ -151,6 +152,7 @@ final class SimulatedCluster {
     }
 
     SimulatedCluster(long seed, Seams seams, boolean isTraced, Role role) {
+        this.seed = seed;
         this.role = role;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.transactionRandom = new Random(seed * 0x9E3779B97F4A7C15L + 1);
@@ -315,7 +317,7 @@ final class SimulatedCluster {
     }
 
     Coverage coverage() {
-        ledgers.values().forEach(coverage::add);
+        ledgers.values().forEach(ledger -> coverage.add(ledger, seed));
         coverage.epochs = metadata.newest().placement(QUEUE).epoch() & 0xFFFFFFFFFFFFL;
         return coverage;
     }

@@ -130,6 +130,7 @@ final class SimulatedConsumer {
                 replica.node.cluster.retries.onDelivering(
                         replica, subscribe.epoch(), identified, requeueCount, message.isPersistent());
             }
+            replica.scenarios().onDelivered(replica.state, replica.node.number, message.publishId());
             replica.node.cluster.limits.delivering(replica, identified, message);
             replica.node.cluster.ledger(subscribe.incarnation()).delivered(subscribe.epoch(), message, isRedelivered);
             replica.node.tell(

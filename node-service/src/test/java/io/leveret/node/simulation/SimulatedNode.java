@@ -94,6 +94,9 @@ final class SimulatedNode {
     }
 
     void crash() {
+        if (replica != null) {
+            replica.scenarios().onCrash(replica.state);
+        }
         cluster.checks.ofJournal(this);
         if (process != null) {
             process.crashed(this);

@@ -86,6 +86,10 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         this.recovered = node.disk.records(stream).size();
     }
 
+    ScenarioDetector scenarios() {
+        return node.cluster.ledger(stream.incarnation()).scenarios;
+    }
+
     // ---- roles
 
     void place(ReplicaSet next) {
@@ -118,6 +122,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             mirror = null;
         }
         node.cluster.trace(() -> "node " + node.number + " leads " + next.epoch() + ": " + Seams.describe(state));
+        scenarios().onLeading(state);
         SimulatedDuplicates duplicates = node.cluster.duplicates;
         incompleteEpoch = duplicates == null ? next.lossyEpoch() : duplicates.incompleteEpoch(next);
         Inheritance inheritance = Handover.of(state, next).toInheritance(state, incompleteEpoch);
@@ -226,6 +231,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     void endBatch() {
         LeaderCore core = leader;
         if (core != null) {
+            scenarios().recordIf(Seams.holdsDeferredDrop(core, state), Scenario.RESTORED_BEFORE_DROP);
             served.endOfBatch();
             if (node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce) {
                 queue.onCommitted(state.end(), state.end(), state.end());
@@ -262,10 +268,15 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     void received(int from, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToLeader toLeader) {
             if (leader != null) {
+                if (message instanceof ReplicaMessage.MergeResponse response) {
+                    scenarios().onMergeResponse(state, from, response.copies());
+                }
                 leader.onMessage(from, toLeader);
             }
         } else if (message instanceof ReplicaMessage.ToMirror toMirror && mirror != null) {
+            IdRangeSet duplicates = Seams.duplicates(state).copy();
             mirror.onMessage(from, toMirror);
+            scenarios().onMirrorMessage(state, message, duplicates);
         }
     }
 
@@ -452,6 +463,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         LiveMessage entry = state.queue().live().next(new MessageId(id.epoch(), id.index() - 1));
         if (entry == null || !entry.id().equals(id) || !entry.isRedelivered()) {
             throw new Violation("I5 " + id + " is merged as " + entry + ", and was perhaps delivered before");
+        }
+        if (entry.message().publishId() != null) {
+            node.cluster.ledger(stream.incarnation()).merged(entry.message().publishId());
         }
         if (queue != null) {
             queue.onMerged(id);

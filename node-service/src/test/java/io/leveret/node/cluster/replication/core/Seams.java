@@ -84,6 +84,25 @@ public final class Seams {
         return state.transientDuplicates();
     }
 
+    public static IdRangeSet duplicates(ReplicaState state) {
+        return state.dedupe().duplicateIds();
+    }
+
+    public static boolean wasDroppedForKey(ReplicaState state, PublishId publishId) {
+        return DedupeTables.DROPPED_FOR_KEY.equals(state.dedupe().resentId(publishId));
+    }
+
+    /** Whether the leader holds a message that a mirror is to drop after its merge. */
+    public static boolean holdsDeferredDrop(LeaderCore leader, ReplicaState state) {
+        for (MirrorSession session : leader.sessions()) {
+            IdRangeSet ids = session.deferredDropIds;
+            if (!ids.isEmpty() && !state.queue().live().filterPresent(ids).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public static MessageCopy copy(LiveMessage entry, io.leveret.node.broker.message.Message m) {
         return MessageCopy.of(entry, m);
     }

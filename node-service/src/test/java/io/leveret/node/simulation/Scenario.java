@@ -1,0 +1,27 @@
+package io.leveret.node.simulation;
+
+/** Rare situations that once broke an invariant or its checker. Each has a pinned seed in which it must occur. */
+enum Scenario {
+    /** Both leaders of a planned move accept a publish as new, and a merge finds the second copy. */
+    ACCEPTED_TWICE_DURING_MOVE,
+    /** A merge restores a publish of which an earlier leader has settled a copy as a duplicate. */
+    DUPLICATE_IS_LAST_COPY,
+    /** A mirror is promoted with two copies of a publish. */
+    INHERITED_DUPLICATE,
+    /** A mirror copies the tables of a leader that never saw a duplicate, and crashes before they compare ids. */
+    UNLISTED_DUPLICATE,
+    /** A replica returns with a publish whose resend the next leader dropped for its key. */
+    DROPPED_PUBLISH_RETURNS,
+    /** A replica supplies a message to a merge, and as a later leader with reservations delivers it again. */
+    ABANDONED_COPY_DELIVERED,
+    /** A volume returns with an unconfirmed publish, which overtakes an earlier one of its channel. */
+    UNCONFIRMED_PUBLISH_OVERTAKES,
+    /** The last leader knows the purge that removed a confirmed message, but not the message's id. */
+    PURGED_ID_UNKNOWN,
+    /** A snapshot brings back a deleted replica without a confirmed message that only it had. */
+    DELETED_REPLICA_SET_BACK,
+    /** A merge drops a persistent message for its key, after a transient publish was dropped as its duplicate. */
+    ORIGINAL_OF_TRANSIENT_DROPPED,
+    /** A passive leader receives a message again that an abandoned mirror is about to drop. */
+    RESTORED_BEFORE_DROP
+}
