@@ -1,7 +1,10 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.node.broker.message.FieldTableCodec;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 public record Deduplication(String header, long cacheSize, long ttlMillis) {
     public static final String MESSAGE_ID = "message_id";
     public static final long UNSET = 0;
+
+    /** The queue arguments, which are also the policy keys. */
+    public static final List<String> ARGUMENTS = List.of(
+            PolicyKeys.MESSAGE_DEDUPLICATION,
+            PolicyKeys.DEDUPLICATION_HEADER,
+            PolicyKeys.CACHE_SIZE,
+            PolicyKeys.CACHE_TTL);
 
     private static final int DEFAULT_KEYS = 100_000;
 
@@ -32,6 +42,37 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
                         : PolicyKeys.DEDUPLICATION_HEADER,
                 positive(value(PolicyKeys.CACHE_SIZE, args, policy)),
                 positive(value(PolicyKeys.CACHE_TTL, args, policy)));
+    }
+
+    /** Returns a warning for each argument that is invalid or has no effect. They quote no values. */
+    public static List<String> warnings(Map<String, Object> args, Map<String, Object> policy) {
+        List<String> warnings = new ArrayList<>();
+        for (String name : ARGUMENTS.stream().filter(args::containsKey).toList()) {
+            String warning = value(PolicyKeys.MESSAGE_DEDUPLICATION, args, policy) == null
+                            && !name.equals(PolicyKeys.MESSAGE_DEDUPLICATION)
+                    ? IneffectiveSettings.warning(name, "the queue has no " + PolicyKeys.MESSAGE_DEDUPLICATION)
+                    : check(name, args.get(name));
+            if (warning != null) {
+                warnings.add(warning);
+            }
+        }
+        return warnings;
+    }
+
+    private static @Nullable String check(String name, @Nullable Object value) {
+        if (name.equals(PolicyKeys.MESSAGE_DEDUPLICATION)) {
+            return List.of("true", "false").contains(String.valueOf(value))
+                    ? null
+                    : name + " is not true or false, so the queue does not deduplicate";
+        } else if (name.equals(PolicyKeys.DEDUPLICATION_HEADER)) {
+            if ("".equals(value)) {
+                return name + " is empty, so it selects no named header";
+            }
+            return value instanceof String ? null : IneffectiveSettings.warning(name, "it is not a string");
+        } else if (name.equals(PolicyKeys.CACHE_SIZE) && positive(value) > PolicyKeys.MAX_CACHE_SIZE) {
+            return name + " is limited to " + PolicyKeys.MAX_CACHE_SIZE;
+        }
+        return positive(value) == UNSET ? IneffectiveSettings.warning(name, "it is not a positive integer") : null;
     }
 
     private static @Nullable Object value(String key, Map<String, Object> args, Map<String, Object> policy) {

@@ -8,12 +8,13 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.FieldTableCodec;
+import io.leveret.node.broker.queue.Deduplication;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
@@ -27,28 +28,23 @@ final class QueueArguments {
 
     private static final Map<String, Rule> RULES = rules();
 
-    /** Not validated, because releases that ignored these arguments accepted any value. */
-    private static final Set<String> DEDUPLICATION_ARGUMENTS = Set.of(
-            PolicyKeys.MESSAGE_DEDUPLICATION,
-            PolicyKeys.DEDUPLICATION_HEADER,
-            PolicyKeys.CACHE_SIZE,
-            PolicyKeys.CACHE_TTL);
-
-    /** Not validated, for the same reason. {@link DelayedRetry#warnings} reports invalid values. */
-    private static final List<String> RETRY_ARGUMENTS =
-            PolicyKeys.DELAYED_RETRY.stream().map(key -> "x-" + key).toList();
+    /**
+     * Not validated, because releases that ignored these arguments accepted any value. {@link Deduplication#warnings}
+     * and {@link DelayedRetry#warnings} report invalid values.
+     */
+    private static final List<String> LENIENT_ARGUMENTS = Stream.concat(
+                    Deduplication.ARGUMENTS.stream(),
+                    PolicyKeys.DELAYED_RETRY.stream().map(key -> "x-" + key))
+            .toList();
 
     private QueueArguments() {}
 
     static boolean isKnown(String argument) {
-        return argument.equals(DLX_ARGUMENT)
-                || RULES.containsKey(argument)
-                || DEDUPLICATION_ARGUMENTS.contains(argument)
-                || RETRY_ARGUMENTS.contains(argument);
+        return argument.equals(DLX_ARGUMENT) || RULES.containsKey(argument) || LENIENT_ARGUMENTS.contains(argument);
     }
 
-    static boolean hasRetryArguments(QueueDefinition queue) {
-        return RETRY_ARGUMENTS.stream().anyMatch(queue.arguments()::containsKey);
+    static boolean hasLenientArguments(QueueDefinition queue) {
+        return LENIENT_ARGUMENTS.stream().anyMatch(queue.arguments()::containsKey);
     }
 
     /** Returns an error message if the queue cannot be created. */

@@ -17,6 +17,7 @@ import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
+import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,7 +166,7 @@ final class QueueDeclarations {
         if (error.isPresent()) {
             return refused(Kind.PRECONDITION_FAILED, error.get());
         }
-        logRetryWarnings(queue, image);
+        logArgumentWarnings(queue, image);
         CompletionStage<Outcome> submitted = submitter.submit(new DefinitionChange.DeclareQueue(queue, queueOwner));
         if (queueOwner != null) {
             exclusives.trackDeclaration(owner, name, submitted);
@@ -174,13 +176,16 @@ final class QueueDeclarations {
                 : withCounts(name));
     }
 
-    /** Reports invalid retry arguments, which cannot be refused because earlier releases accepted them. */
-    private void logRetryWarnings(QueueDefinition queue, DefinitionsImage image) {
-        if (QueueArguments.hasRetryArguments(queue)) {
+    /** Reports invalid arguments, which cannot be refused because earlier releases accepted them. */
+    private void logArgumentWarnings(QueueDefinition queue, DefinitionsImage image) {
+        if (QueueArguments.hasLenientArguments(queue)) {
             PolicyMatcher matcher = new PolicyMatcher(
                     image.policies(vhost).values(),
                     image.operatorPolicies(vhost).values());
-            DelayedRetry.warnings(queue.arguments(), matcher.forQueue(queue).definition())
+            Map<String, Object> policy = matcher.forQueue(queue).definition();
+            Stream.concat(
+                            DelayedRetry.warnings(queue.arguments(), policy).stream(),
+                            Deduplication.warnings(queue.arguments(), policy).stream())
                     .forEach(warning -> LOG.warn("queue {}: {}", queue.name(), warning));
         }
     }

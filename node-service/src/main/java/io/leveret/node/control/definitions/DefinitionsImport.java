@@ -70,7 +70,7 @@ public final class DefinitionsImport {
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
-        ImportNotes notes = new ImportNotes(nodes, file.isFromRabbitMq4());
+        ImportNotes notes = new ImportNotes(nodes, file);
         SettingsImportPlanner settings = new SettingsImportPlanner(file, plan, notes, new FeatureFlags(cluster));
         new AccessImportPlanner(file, plan, context.vhostInitializer(), context.randomness()).planAll(importer);
         settings.planBeforeQueues();

@@ -13,6 +13,7 @@ import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.vhost.DefinitionImportValidator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,12 +32,14 @@ final class ImportNotes {
 
     private final Set<String> nodes;
     private final boolean isFromRabbitMq4;
+    private final boolean isFromLeveret;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /** @param nodes the names of the nodes of this cluster */
-    ImportNotes(Set<String> nodes, boolean isFromRabbitMq4) {
+    ImportNotes(Set<String> nodes, DefinitionsFile file) {
         this.nodes = nodes;
-        this.isFromRabbitMq4 = isFromRabbitMq4;
+        this.isFromRabbitMq4 = file.isFromRabbitMq4();
+        this.isFromLeveret = file.isFromLeveret();
     }
 
     /** @param image the definitions, including the policies of the file */
@@ -57,9 +60,41 @@ final class ImportNotes {
         }
         Map<String, Object> policy = matchers.forQueue(image, queue).definition();
         DelayedRetry.warnings(queue.arguments(), policy).forEach(entry::addDifference);
+        Deduplication.warnings(queue.arguments(), policy).forEach(entry::addDifference);
+        Deduplication deduplication = Deduplication.of(queue.arguments(), policy);
+        if (deduplication != null && !isFromLeveret) {
+            checkDeduplicationPlugin(entry, queue, deduplication);
+        }
         if (isFromRabbitMq4 && queue.type().countsDeliveries()) {
             checkQuorumDefaults(entry, queue, policy);
         }
+    }
+
+    /** Names what RabbitMQ's deduplication plugin does differently with the same settings. */
+    private static void checkDeduplicationPlugin(ImportEntry entry, QueueDefinition queue, Deduplication settings) {
+        if (queue.type().replicatesByMajority()) {
+            entry.addDifference("it drops duplicates here, while RabbitMQ's deduplication plugin ignores quorum queues."
+                    + " To keep every message, remove " + PolicyKeys.MESSAGE_DEDUPLICATION);
+            return;
+        }
+        if (settings.ttlMillis() != Deduplication.UNSET) {
+            entry.addDifference(describeWindow(PolicyKeys.CACHE_TTL));
+        }
+        if (settings.cacheSize() != Deduplication.UNSET) {
+            entry.addDifference(describeWindow(PolicyKeys.CACHE_SIZE));
+        }
+        if (!settings.header().equals(PolicyKeys.DEDUPLICATION_HEADER)) {
+            entry.addDifference(PolicyKeys.DEDUPLICATION_HEADER + " selects another key here, while RabbitMQ's"
+                    + " deduplication plugin ignores this setting. Remove it to keep the plugin's key");
+        }
+        entry.addDifference(
+                "unlike RabbitMQ's deduplication plugin, it confirms a duplicate instead of nacking it, and"
+                        + " never drops a delayed message or dead letter. Do not rely on the nack, and make consumers idempotent");
+    }
+
+    private static String describeWindow(String setting) {
+        return setting + " makes it drop a repeated key even after the first message is acked, while RabbitMQ's"
+                + " deduplication plugin ignores this setting on queues. Remove it if publishers reuse keys";
     }
 
     /** Names what a quorum queue has by default in RabbitMQ 4, but not in 3.13 or here. */

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The settings that RabbitMQ 4 added, in declarations, imports and {@code migrate check}. */
@@ -143,7 +145,6 @@ class RabbitMq4DefinitionsTest {
                  'exchanges': [{'vhost': '/', 'name': 'e', 'type': 'topic', 'arguments': {'x-hash-on': 'id'}}],
                  'queues': [{'vhost': '/', 'name': 'q', 'arguments': {'x-delayed-retry-type': 'all', 'x-plugin': 1}},
                             {'vhost': '/', 'name': 'fine', 'arguments': {'x-dead-letter-exchange': '', 'x-expires': 9,
-                             'x-message-deduplication': true, 'x-cache-size': 5, 'x-cache-ttl': 5,
                              'x-queue-type': 'undefined', 'x-queue-leader-locator': 'balanced', 'owner': 'shop'}}]}""";
         String remarks = load("dry-run=true", file);
         Map<String, String> findings = check(file);
@@ -161,6 +162,51 @@ class RabbitMq4DefinitionsTest {
                 });
         assertThat(remarks).doesNotContain("'fine'");
         assertThat(findings).containsEntry("fine", "same: null");
+    }
+
+    @Test
+    void reportsDifferencesFromDeduplicationPlugin() {
+        String file = """
+                {'policies': [{'vhost': '/', 'name': 'p', 'pattern': '^size',
+                               'definition': {'x-message-deduplication': true, 'x-cache-size': 5}}],
+                 'queues': [{'vhost': '/', 'name': 'size'},
+                            {'vhost': '/', 'name': 'unique', 'arguments': {ON}},
+                            {'vhost': '/', 'name': 'ttl', 'arguments': {ON, 'x-cache-ttl': 5}},
+                            {'vhost': '/', 'name': 'header', 'arguments': {ON, 'x-deduplication-header': 'id'}},
+                            {'vhost': '/', 'name': 'raft', 'durable': true, 'arguments': {ON, 'x-queue-type': 'quorum'}}]}""".replace("ON", "'x-message-deduplication': true");
+        String report = load("dry-run=true", file);
+        Map<String, String> findings = check(file);
+
+        Map.of(
+                        "size", "x-cache-size makes it drop",
+                        "unique", "never drops a delayed message or dead letter",
+                        "ttl", "x-cache-ttl makes it drop",
+                        "header", "x-deduplication-header selects another key",
+                        "raft", "ignores quorum queues")
+                .forEach((queue, difference) -> {
+                    assertThat(report).contains(difference);
+                    assertThat(findings.get(queue)).startsWith("different").contains(difference);
+                });
+        assertThat(load("dry-run=true", "{'product_name': 'Leveret', " + file.substring(1)))
+                .doesNotContain("plugin", "no effect");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ON, 'x-cache-ttl': 600000.0       | x-cache-ttl has no effect, because it is not a positive integer
+            ON, 'x-cache-size': 0             | x-cache-size has no effect, because it is not a positive integer
+            ON, 'x-cache-size': 1000001       | x-cache-size is limited to 1000000
+            ON, 'x-deduplication-header': ''  | x-deduplication-header is empty
+            ON, 'x-deduplication-header': 1   | x-deduplication-header has no effect, because it is not a string
+            'x-message-deduplication': 'True' | x-message-deduplication is not true or false
+            'x-cache-ttl': 5                  | x-cache-ttl has no effect, because the queue has no x-message-deduplication
+            """)
+    void reportsInvalidDeduplicationArguments(String arguments, String warning) {
+        String file = "{'queues': [{'vhost': '/', 'name': 'invalid', 'arguments': {%s}}]}"
+                .formatted(arguments.replace("ON", "'x-message-deduplication': true"));
+
+        assertThat(load("dry-run=true", file)).contains(warning);
+        assertThat(check(file).get("invalid")).startsWith("different").contains(warning);
     }
 
     @Test
