@@ -1,8 +1,10 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.clients.PublisherBlocker;
 import io.leveret.node.clients.channel.ChannelPublisher;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Passes a connection's SEND frames to its publisher. Used on the connection's event loop. */
@@ -47,20 +49,27 @@ final class SendFrameHandler {
         if (replyTo != null && replyTo.startsWith(Destination.TEMP_PREFIX)) {
             subscriptions.ensureReplyQueue(
                     replyTo,
-                    queue -> send(destination, frame, MessageHeaders.withReplyTo(message, queue), isTransactional));
+                    queue -> send(
+                            destination, frame, MessageHeaders.withReplyTo(message, queue), isTransactional, Set.of()));
         } else {
-            send(destination, frame, message, isTransactional);
+            send(destination, frame, message, isTransactional, Set.of());
         }
     }
 
     /** Publishes a message. In a transaction, only validates and buffers it, so that no commit fails halfway. */
-    private void send(Destination destination, Frame frame, Message message, boolean isTransactional) {
+    private void send(
+            Destination destination,
+            Frame frame,
+            Message message,
+            boolean isTransactional,
+            Set<QueueHandle> settledQueues) {
         blocker.onPublishStarted();
         CompletionStage<Void> unblocked = blocker.whenUnblocked();
         if (unblocked != null) {
             session.await(
                     unblocked,
-                    ignored -> session.runAuthorized(() -> send(destination, frame, message, isTransactional)));
+                    ignored -> session.runAuthorized(
+                            () -> send(destination, frame, message, isTransactional, settledQueues)));
             return;
         }
         ChannelPublisher.IncomingPublish publish = new ChannelPublisher.IncomingPublish(message, false, false);
@@ -69,9 +78,9 @@ final class SendFrameHandler {
                 frame,
                 () -> publisher.admit(publish, routed -> {
                     if (isTransactional) {
-                        transactions.holdSend(frame, () -> send(destination, frame, message, false));
+                        transactions.holdSend(frame, queues -> send(destination, frame, message, false, queues));
                     } else {
-                        publisher.dispatch(publish, routed);
+                        publisher.dispatch(publish, routed.flagRetry(settledQueues));
                         receipts.onSend(
                                 frame.headers().getOrDefault(Frame.DESTINATION, ""), frame.header(Frame.RECEIPT));
                     }

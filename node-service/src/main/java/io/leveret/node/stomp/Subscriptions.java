@@ -261,7 +261,10 @@ final class Subscriptions {
                 ? Settlement.ACK
                 : frame.booleanHeader("requeue", config.requeuesByDefault()) ? Settlement.RETURN : Settlement.REJECT;
         if (transactions.isTransactional(frame)) {
-            transactions.holdSettlement(frame, () -> settle(active, deliveryTag, settlement));
+            transactions.holdSettlement(
+                    frame,
+                    settlement.isRequeue() ? null : consumers.queueOf(deliveryTag),
+                    () -> settle(active, deliveryTag, settlement));
         } else {
             settle(active, deliveryTag, settlement);
         }

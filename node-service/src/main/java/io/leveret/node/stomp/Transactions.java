@@ -1,11 +1,15 @@
 package io.leveret.node.stomp;
 
+import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.clients.PublishWindow;
 import io.leveret.node.clients.channel.ChannelTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,7 @@ final class Transactions {
     private static final class Transaction {
         final List<Runnable> sends = new ArrayList<>();
         final List<Runnable> settlements = new ArrayList<>();
+        final Set<QueueHandle> settledQueues = new HashSet<>();
         long bytes;
     }
 
@@ -62,12 +67,19 @@ final class Transactions {
         return true;
     }
 
-    void holdSend(Frame frame, Runnable send) {
-        hold(frame).sends.add(send);
+    /** Buffers a SEND. At the commit, it receives the queues from which the transaction removes deliveries. */
+    void holdSend(Frame frame, Consumer<Set<QueueHandle>> send) {
+        Transaction transaction = hold(frame);
+        transaction.sends.add(() -> send.accept(transaction.settledQueues));
     }
 
-    void holdSettlement(Frame frame, Runnable settlement) {
-        hold(frame).settlements.add(settlement);
+    /** @param queue the queue from which the settlement removes a message, if any */
+    void holdSettlement(Frame frame, @Nullable QueueHandle queue, Runnable settlement) {
+        Transaction transaction = hold(frame);
+        transaction.settlements.add(settlement);
+        if (queue != null) {
+            transaction.settledQueues.add(queue);
+        }
     }
 
     private Transaction hold(Frame frame) {

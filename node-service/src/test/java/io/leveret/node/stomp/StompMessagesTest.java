@@ -479,4 +479,22 @@ class StompMessagesTest extends StompFixture {
         assertClosedWith(client, "precondition_failed", "timed out");
         awaitReady("q", 1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"ACK, q, true", "ACK, other, false", "NACK, q, false"})
+    void flagsSendAsRetryIfTransactionRemovesFromSameQueue(String command, String queue, boolean isRetry)
+            throws Exception {
+        StompClient client = client();
+        client.call("SEND", "job", Q);
+        client.call("SUBSCRIBE", "", Q, "id:0", "ack:client-individual");
+        String id = client.expect("MESSAGE").header("ack");
+        client.call("UNSUBSCRIBE", "", "id:0");
+
+        client.call("BEGIN", "", "transaction:t");
+        client.send("SEND", "job", "destination:/queue/" + queue, "transaction:t");
+        client.send(command, "", "id:" + id, "transaction:t");
+        client.call("COMMIT", "", "transaction:t");
+
+        assertThat(broker().queue(queue).lastMessage.isPossibleRetry()).isEqualTo(isRetry);
+    }
 }

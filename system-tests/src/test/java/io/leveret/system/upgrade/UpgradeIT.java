@@ -40,7 +40,7 @@ class UpgradeIT {
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
 
-    private static final List<String> FLAGS_AFTER_1_2 = List.of("atomic_deletion");
+    private static final List<String> FLAGS_AFTER_1_2 = List.of("atomic_deletion", "transactional_retry");
     private static final List<String> FLAGS_AFTER_1_1 = concat(
             FLAGS_AFTER_1_2,
             "publish_linger",
@@ -255,12 +255,29 @@ class UpgradeIT {
         if (newFlags.contains("queue_pause")) {
             assertThat(cluster.ctl(1, "pause_queue", QUORUM).err()).contains("queue_pause is disabled");
         }
+        expectTransactionAtOldLeader();
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
                 .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
+    }
+
+    /** A new node must not flag the publish as a possible retry, which the old leader could not decode. */
+    private void expectTransactionAtOldLeader() throws Exception {
+        try (Connection oldNode = cluster.connect(3);
+                Connection newNode = cluster.connect(1)) {
+            oldNode.createChannel().queueDeclare("retries", true, false, false, null);
+            Channel channel = newNode.createChannel();
+            channel.txSelect();
+            channel.basicPublish("", "retries", null, new byte[0]);
+            channel.txCommit();
+            channel.basicAck(channel.basicGet("retries", false).getEnvelope().getDeliveryTag(), false);
+            channel.basicPublish("", "retries", null, new byte[0]);
+            channel.txCommit();
+            assertThat(channel.queueDelete("retries").getMessageCount()).isOne();
+        }
     }
 
     private void expectTools(Path release, int node) throws Exception {

@@ -14,12 +14,15 @@ public final class Message {
     /** Minimum number of bytes that sharing a body must save, because shared bodies are sent without batching. */
     private static final long MIN_SAVED_BYTES = 16 << 10;
 
+    private static final int PERSISTENT = 1;
+    private static final int SHARED = 2;
+    private static final int POSSIBLE_RETRY = 4;
+
     private final String exchange;
     private final String routingKey;
     private final byte[] header;
     private final byte[] body;
-    private final boolean isPersistent;
-    private final boolean isShared;
+    private final int flags;
     private final @Nullable PublishId publishId;
 
     /**
@@ -28,34 +31,27 @@ public final class Message {
      * is 2, or it comes from {@link #asPersistent}.
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
-        this(exchange, routingKey, header, body, isPersistent, false, null);
+        this(exchange, routingKey, header, body, isPersistent ? PERSISTENT : 0, null);
     }
 
     private Message(
-            String exchange,
-            String routingKey,
-            byte[] header,
-            byte[] body,
-            boolean isPersistent,
-            boolean isShared,
-            @Nullable PublishId publishId) {
+            String exchange, String routingKey, byte[] header, byte[] body, int flags, @Nullable PublishId publishId) {
         this.exchange = exchange;
         this.routingKey = routingKey;
         this.header = header;
         this.body = body;
-        this.isPersistent = isPersistent;
-        this.isShared = isShared;
+        this.flags = flags;
         this.publishId = publishId;
     }
 
     /** Returns a copy with the given publish id, which lets replicas detect resends, even of transient messages. */
     public Message withPublishId(@Nullable PublishId id) {
-        return new Message(exchange, routingKey, header, body, isPersistent, isShared, id);
+        return new Message(exchange, routingKey, header, body, flags, id);
     }
 
     /** Returns a copy that is stored regardless of its delivery-mode. Its properties are unchanged. */
     public Message asPersistent() {
-        return new Message(exchange, routingKey, header, body, true, isShared, publishId);
+        return new Message(exchange, routingKey, header, body, flags | PERSISTENT, publishId);
     }
 
     /** Returns whether {@link #asShared} pays off when the message is routed to this many queues. */
@@ -65,11 +61,24 @@ public final class Message {
 
     /** Returns a copy whose body is sent to each node only once, rather than once per queue. The flag is not stored. */
     public Message asShared() {
-        return new Message(exchange, routingKey, header, body, isPersistent, true, publishId);
+        return new Message(exchange, routingKey, header, body, flags | SHARED, publishId);
     }
 
     public boolean isShared() {
-        return isShared;
+        return (flags & SHARED) != 0;
+    }
+
+    public Message withPossibleRetry(boolean isPossibleRetry) {
+        int newFlags = isPossibleRetry ? flags | POSSIBLE_RETRY : flags & ~POSSIBLE_RETRY;
+        return new Message(exchange, routingKey, header, body, newFlags, publishId);
+    }
+
+    /**
+     * Whether the publishing transaction also removes a delivery from a destination queue, so that this message may be
+     * its replacement rather than its duplicate. The flag is not stored.
+     */
+    public boolean isPossibleRetry() {
+        return (flags & POSSIBLE_RETRY) != 0;
     }
 
     public String exchange() {
@@ -91,7 +100,7 @@ public final class Message {
     }
 
     public boolean isPersistent() {
-        return isPersistent;
+        return (flags & PERSISTENT) != 0;
     }
 
     /** Returns the id used to deduplicate resends. Null outside of queues, and for a publish that is never resent. */

@@ -2,7 +2,9 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /** A message with its distinct destination queues and direct reply-to addresses. Both are empty if unroutable. */
 public record RoutedMessage(Message message, List<QueueHandle> queues, List<ReplyAddress> replies) {
@@ -27,5 +29,10 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
 
     public RoutedMessage withMessage(Message other) {
         return new RoutedMessage(other, queues, replies);
+    }
+
+    /** Flags a {@linkplain Message#isPossibleRetry possible retry} if a destination is among the given queues. */
+    public RoutedMessage flagRetry(Set<QueueHandle> settledQueues) {
+        return Collections.disjoint(settledQueues, queues) ? this : withMessage(message.withPossibleRetry(true));
     }
 }

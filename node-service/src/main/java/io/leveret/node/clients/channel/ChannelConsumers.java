@@ -328,6 +328,12 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return unacked.contains(tag);
     }
 
+    /** Returns the queue of a delivery, or null if it is not unsettled. */
+    public @Nullable QueueHandle queueOf(long tag) {
+        DeliverySession session = unacked.sourceOf(tag);
+        return session == null ? null : session.queue();
+    }
+
     public void settle(long tag, boolean isMultiple, Settlement settlement) {
         SettlementBuffer buffer = transaction;
         int count = buffer != null

@@ -8,9 +8,11 @@ import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.channel.ChannelPublisher.IncomingPublish;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     private final ChannelPublisher publisher;
     private final ChannelConsumers consumers;
     private final Transaction<BufferedPublish, DeliverySession> buffered = new Transaction<>();
+    /** The queues from which the transaction acks or rejects deliveries. */
+    private final Set<QueueHandle> settledQueues = new HashSet<>();
+
     private Phase phase = Phase.NONE;
     private long bufferedBytes;
     /** The sequence number of the first publish of the commit in progress. */
@@ -117,6 +122,9 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
             consumers.restore(tag, session, number);
             throw tooLarge();
         }
+        if (!settlement.isRequeue()) {
+            settledQueues.add(session.queue());
+        }
     }
 
     private static BrokerException tooLarge() {
@@ -152,6 +160,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     /** Discards the transaction on a rollback or channel close. Its deliveries become unsettled again. */
     void discard() {
         buffered.rollback(consumers::restore);
+        settledQueues.clear();
         context.window().releaseForTransaction(bufferedBytes);
         bufferedBytes = 0;
         lastQueues = List.of();
@@ -199,8 +208,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
             if (next == null) {
                 return;
             }
-            CompletionStage<Void> sent =
-                    publisher.enqueue(next.content, context.vhost().refreshHandles(next.routed));
+            CompletionStage<Void> sent = publisher.enqueue(
+                    next.content, context.vhost().refreshHandles(next.routed).flagRetry(settledQueues));
             if (sent != null) {
                 isWaitingForCopies = true;
                 // No need to call advance() here: the publisher does so at the end of the event loop batch.
@@ -243,6 +252,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         applySettlements(true);
         consumers.onSettlementsApplied();
         buffered.clear();
+        settledQueues.clear();
         return true;
     }
 

@@ -192,9 +192,17 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     boolean contains(long tag) {
-        return (tag >= firstTag && tag < nextTag)
-                ? ringCount > 0 && sources[slot(tag)] != null
-                : stragglers.containsKey(tag);
+        return sourceOf(tag) != null;
+    }
+
+    /** Returns the source of a delivery, or null if it is not unsettled. */
+    @Nullable
+    S sourceOf(long tag) {
+        if (tag >= firstTag && tag < nextTag) {
+            return ringCount > 0 ? sourceAt(tag) : null;
+        }
+        Straggler<S> straggler = stragglers.get(tag);
+        return straggler == null ? null : straggler.source();
     }
 
     private S take(long tag) {

@@ -70,6 +70,8 @@ public enum Feature {
 
     /** An older node cannot decode a publish that has a deduplication key. */
     MESSAGE_DEDUPLICATION("Drop publishes whose key a queue has already accepted"),
+    /** An older node closes the inter-node link if a publish is flagged as a possible retry. */
+    TRANSACTIONAL_RETRY("Keep a duplicate that is published in the transaction that acks its original"),
     /** An older node cannot decode due times, and matches no classic queue to a policy that has a delivery limit. */
     DELAYED_RETRY("Delay the redelivery of requeued messages"),
     /** An older node cannot decode a publish that has an accept time. */

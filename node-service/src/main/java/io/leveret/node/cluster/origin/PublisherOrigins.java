@@ -40,12 +40,12 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         if ((route.leader().isLost() || route.wasDeletedAsEmpty()) && publisher.deadLetterSource() == null) {
             publisher.onPublishResult(number, false);
         } else {
-            origin.publish(number, message, false);
+            origin.publish(number, context.toCompatible(message), false);
         }
     }
 
     void republish(Publisher publisher, long number, Message message) {
-        getOrOpen(publisher).publish(number, message, true);
+        getOrOpen(publisher).publish(number, context.toCompatible(message), true);
     }
 
     void settle(Publisher publisher, long number, IdRangeSet ids) {

@@ -56,6 +56,8 @@ public final class MemoryQueue implements QueueHandle {
     /** The number of deliveries that consumers returned unseen. */
     final AtomicInteger givenBack = new AtomicInteger();
 
+    public volatile Message lastMessage;
+
     private final List<Runnable> stuckAnswers = new ArrayList<>();
 
     MemoryQueue(QueueDefinition definition, SerialExecutor executor, NodeClock clock, Runnable lastConsumerLeft) {
@@ -109,6 +111,7 @@ public final class MemoryQueue implements QueueHandle {
     @Override
     public void publish(Publisher publisher, long number, Message message) {
         lastPublisher = publisher;
+        lastMessage = message;
         hand(publisher.executor(), () -> {
             boolean isTaken = leader.publish(message, null, 0, false) != null;
             Runnable answer =

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeduplicationClusterTest {
     private static final Map<String, Object> WINDOW = Map.of("x-message-deduplication", true, "x-cache-size", 1_000);
@@ -19,13 +21,17 @@ class DeduplicationClusterTest {
     Path directory;
 
     private static void publish(ClusterFixture cluster, String node, int firstKey, int lastKey) {
+        publish(cluster, node, firstKey, lastKey, false);
+    }
+
+    private static void publish(ClusterFixture cluster, String node, int firstKey, int lastKey, boolean isRetry) {
         TestPublisher publisher = cluster.node(node).publisher("q", 0);
         publisher.executor().execute(() -> {
             for (int key = firstKey; key <= lastKey; key++) {
                 byte[] properties = MessageProperties.builder()
                         .changeHeaders(Set.of(), Map.of("x-deduplication-header", key))
                         .toBytes();
-                publisher.publishOne(new Message("", "q", properties, new byte[1], true));
+                publisher.publishOne(new Message("", "q", properties, new byte[1], true).withPossibleRetry(isRetry));
             }
         });
         await().until(() -> publisher.confirmed.size() == lastKey - firstKey + 1);
@@ -73,6 +79,25 @@ class DeduplicationClusterTest {
                 return cluster.node("a").replicas.totals().duplicates() > 0;
             });
             await().until(() -> cluster.node("b").replicas.keyMemory().usedBytes() > 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retryFlagReachesRemoteLeaderOnlyIfFeatureIsEnabled(boolean isEnabled) throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            cluster.enable(Feature.MESSAGE_DEDUPLICATION);
+            if (isEnabled) {
+                cluster.enable(Feature.TRANSACTIONAL_RETRY);
+            }
+            cluster.declare("q", true, WINDOW, "a", "b");
+            TestSubscriber subscriber = cluster.node("b").subscriber("q", 0).start(0);
+            publish(cluster, "b", 1, 1);
+            await().until(() -> subscriber.deliveries.size() == 1);
+
+            publish(cluster, "b", 1, 1, true);
+
+            assertThat(cluster.held("a", "q")).isEqualTo(isEnabled ? 2 : 1);
         }
     }
 }

@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyDeduplicator {
     private static final long CLEANUP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final String DEATH_HEADER = "x-death";
 
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final QueueState state;
     private final QueueLog log;
+    private final ReadySet readySet;
     private final SettleBatch settleBatch;
     private final KeyMemory memory;
     private @Nullable Deduplication settings;
@@ -44,14 +46,15 @@ final class KeyDeduplicator {
     private @Nullable Digest cachedDigest;
 
     /** @param ttlMillis the message's own {@code x-cache-ttl}, or else the queue's */
-    private record Digest(long high, long low, long ttlMillis) {}
+    private record Digest(long high, long low, long ttlMillis, boolean isDeadLetter) {}
 
-    KeyDeduplicator(LeaderDependencies deps, SettleBatch settleBatch) {
+    KeyDeduplicator(LeaderDependencies deps, ReadySet readySet, SettleBatch settleBatch) {
         this.executor = deps.executor();
         this.clock = deps.clock();
         this.state = deps.state();
         this.log = deps.log();
         this.memory = deps.keyMemory();
+        this.readySet = readySet;
         this.settleBatch = settleBatch;
     }
 
@@ -82,7 +85,8 @@ final class KeyDeduplicator {
     }
 
     /**
-     * Returns the id of the message that the queue has accepted with the same key, or null.
+     * Returns the id of the accepted message with the same key that makes this one redundant, or null. In doubt it
+     * returns null, because a duplicate does less harm than a loss.
      *
      * @param mayHaveLeft tests whether a message may already be settled, for a key that counts only until then
      */
@@ -90,20 +94,46 @@ final class KeyDeduplicator {
     MessageId findOriginal(Message message, Predicate<LiveMessage> mayHaveLeft) {
         Digest digest = digestOf(message);
         KeyWindow keys = state.keys();
-        int slot = digest == null ? KeyWindow.NOT_FOUND : keys.find(digest.high, digest.low);
+        // A dead letter that a shovel or client sends back would be taken for a duplicate of itself.
+        int slot = digest == null || digest.isDeadLetter ? KeyWindow.NOT_FOUND : keys.find(digest.high, digest.low);
         if (slot == KeyWindow.NOT_FOUND) {
             return null;
         }
-        if (keys.expiresAtMillis(slot) == MessageKey.WHILE_QUEUED) {
-            // A client may ack a message and then publish its key again.
-            settleBatch.flush();
-            LiveMessage original = state.live().get(keys.id(slot));
-            return original == null || mayHaveLeft.test(original) ? null : original.id();
+        // A client may ack a message and then publish its key again.
+        settleBatch.flush();
+        if (isExpired(slot)) {
+            return null;
         }
-        return isExpired(slot) ? null : keys.id(slot);
+        LiveMessage original = state.live().get(keys.id(slot));
+        if (original == null) {
+            return keys.id(slot);
+        }
+        boolean isLeaving = keys.expiresAtMillis(slot) == MessageKey.WHILE_QUEUED
+                && (mayHaveLeft.test(original) || expiresBeforeDelivery(original));
+        return isLeaving || mayOutlive(message, original) ? null : original.id();
     }
 
-    /** Returns the key to add for a message that is being enqueued, or null if it has none or it is already there. */
+    /** An expired message stays in the queue until it reaches the head, or until its retry is due. */
+    private boolean expiresBeforeDelivery(LiveMessage original) {
+        long dueAtMillis = state.requeues(original.id()).dueAtMillis();
+        return original.expiresAtMillis() <= Math.max(clock.currentTimeMillis(), dueAtMillis);
+    }
+
+    /** Whether a restart, or the publisher's own transaction, may remove the original but would spare the message. */
+    private boolean mayOutlive(Message message, LiveMessage original) {
+        // A transaction can also ack a delivery of an earlier leader.
+        boolean mayBeHeld = state.live().isUnacked(original.id()) || readySet.isRedelivered(original);
+        return (message.isPersistent() && !original.isPersistent()) || (message.isPossibleRetry() && mayBeHeld);
+    }
+
+    boolean hasWindow() {
+        return settings != null && settings.hasWindow();
+    }
+
+    /**
+     * Returns the key to add for a message that is being enqueued, or null if it has none. A known key passes to the
+     * new message, and keeps its deadline.
+     */
     @Nullable
     MessageKey newKey(Message message) {
         Digest digest = digestOf(message);
@@ -112,16 +142,16 @@ final class KeyDeduplicator {
         }
         Deduplication current = Objects.requireNonNull(settings);
         int slot = state.keys().find(digest.high, digest.low);
-        if (slot != KeyWindow.NOT_FOUND && current.hasWindow() && !isExpired(slot)) {
-            return null;
-        }
+        long deadline = slot == KeyWindow.NOT_FOUND || isExpired(slot)
+                ? deadline(digest, current)
+                : state.keys().expiresAtMillis(slot);
         int wanted = unexpiredCount() + 1;
         int windowSize = Math.min(wanted, current.maxKeys());
         if (wanted > windowSize && (digest.ttlMillis != Deduplication.UNSET || !current.hasWindow())) {
             memory.recordEarlyEvictions(wanted - windowSize);
         }
         startCleanupTimer();
-        return new MessageKey(digest.high, digest.low, deadline(digest, current), windowSize);
+        return new MessageKey(digest.high, digest.low, deadline, windowSize);
     }
 
     /** Adds the key of a message that has entered the queue without a publish. */
@@ -181,9 +211,13 @@ final class KeyDeduplicator {
         }
         sha256.update(salt);
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(key));
-        long ownTtl = Deduplication.positive(properties.headers().get(PolicyKeys.CACHE_TTL));
+        Map<String, @Nullable Object> headers = properties.headers();
+        long ownTtl = Deduplication.positive(headers.get(PolicyKeys.CACHE_TTL));
         return new Digest(
-                digest.getLong(), digest.getLong(), ownTtl == Deduplication.UNSET ? current.ttlMillis() : ownTtl);
+                digest.getLong(),
+                digest.getLong(),
+                ownTtl == Deduplication.UNSET ? current.ttlMillis() : ownTtl,
+                headers.containsKey(DEATH_HEADER));
     }
 
     /** Returns no bytes for a missing or empty key, which many unrelated messages would share. */

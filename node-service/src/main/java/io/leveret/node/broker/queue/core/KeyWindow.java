@@ -34,6 +34,8 @@ public final class KeyWindow {
     private int capacity;
     private int head;
     private int size;
+    /** Set by an undo, after which the hash table may lack an older entry of the same key. */
+    private boolean needsRehash;
 
     public int size() {
         return size;
@@ -58,6 +60,9 @@ public final class KeyWindow {
 
     /** Returns the slot of the key's newest entry, or {@link #NOT_FOUND}. */
     int find(long high, long low) {
+        if (needsRehash) {
+            resize(capacity);
+        }
         return size == 0 ? NOT_FOUND : buckets[bucketOf(high, low)] - 1;
     }
 
@@ -103,6 +108,7 @@ public final class KeyWindow {
     public void undoAdd(MessageId id) {
         if (size > 0 && id(slotAt(size - 1)).equals(id)) {
             unlink(slotAt(--size));
+            needsRehash = true;
         }
     }
 
@@ -183,6 +189,7 @@ public final class KeyWindow {
         buckets = newCapacity == 0 ? NO_BUCKETS : new int[2 * newCapacity];
         capacity = newCapacity;
         head = 0;
+        needsRehash = false;
         for (int slot = 0; slot < size; slot++) {
             buckets[bucketOf(slot)] = slot + 1;
         }
@@ -196,6 +203,7 @@ public final class KeyWindow {
             copy.capacity = capacity;
             copy.head = head;
             copy.size = size;
+            copy.needsRehash = needsRehash;
         }
         return copy;
     }

@@ -73,7 +73,7 @@ public final class QueueLeader {
         consumers = components.consumers;
         claims = components.claims;
         gate = components.gate;
-        keys = new KeyDeduplicator(deps, settleBatch);
+        keys = new KeyDeduplicator(deps, readySet, settleBatch);
         acceptTimes = new AcceptTimeSampler(deps.clock(), live);
         loop = new DeliveryLoop(deps, components);
         subscriptionHandler = new SubscriptionHandler(components, loop, deps.deletionListener());
@@ -133,7 +133,18 @@ public final class QueueLeader {
     /** Returns the id of the message that the queue has accepted with the same deduplication key, or null. */
     public @Nullable MessageId findOriginal(Message message) {
         executor.assertInExecutor();
-        return keys.findOriginal(message, this::mayHaveLeft);
+        MessageId original = keys.findOriginal(message, this::mayHaveLeft);
+        if (original == null || keys.hasWindow() || !isOverflowing()) {
+            return original;
+        }
+        // Earlier publishes of this batch may have displaced the original, which only the next turn would drop.
+        loop.makeRoomFor(message);
+        return isOverflowing() && !gate.isBlocking() ? null : keys.findOriginal(message, this::mayHaveLeft);
+    }
+
+    private boolean isOverflowing() {
+        return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && !settings.allows(readySet.queuedCount(), readySet.queuedBytes());
     }
 
     /** Whether a consumer may have settled the message, although it is still in the queue. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * message   = type(1) node boot channel …
  * 1 open    = epoch session source sourceEpoch
- * 2 publish = epoch session number floor firstEpoch flags(1: 2 persistent, 4 has id, 8 may linger) [publishId]
- *             exchange routingKey (each: length bytes) headerLength bodyLength header body
+ * 2 publish = epoch session number floor firstEpoch flags(1: 2 persistent, 4 has id, 8 may linger, 16 possible retry)
+ *             [publishId] exchange routingKey (each: length bytes) headerLength bodyLength header body
  * 3 close   = epoch session number
  * 4 result  = from to confirmed(1)
  * 5 refused = epoch session
@@ -36,6 +36,7 @@ public final class OriginMessageCodec {
     private static final int IS_PERSISTENT = 2;
     private static final int HAS_PUBLISH_ID = 4;
     private static final int MAY_LINGER = 8;
+    private static final int IS_POSSIBLE_RETRY = 16;
 
     private OriginMessageCodec() {}
 
@@ -96,7 +97,8 @@ public final class OriginMessageCodec {
         out.putVarint(publish.firstEpoch());
         out.putByte((message.isPersistent() ? IS_PERSISTENT : 0)
                 | (publishId != null ? HAS_PUBLISH_ID : 0)
-                | (publish.mayLinger() ? MAY_LINGER : 0));
+                | (publish.mayLinger() ? MAY_LINGER : 0)
+                | (message.isPossibleRetry() ? IS_POSSIBLE_RETRY : 0));
         if (publishId != null) {
             DedupeTables.writePublishId(out, publishId);
         }
@@ -158,7 +160,7 @@ public final class OriginMessageCodec {
         long floor = in.getVarint();
         long firstEpoch = in.getVarint();
         int flags = in.getByte();
-        if ((flags & ~(IS_PERSISTENT | HAS_PUBLISH_ID | MAY_LINGER)) != 0) {
+        if ((flags & ~(IS_PERSISTENT | HAS_PUBLISH_ID | MAY_LINGER | IS_POSSIBLE_RETRY)) != 0) {
             throw new CodecException("unknown flags " + flags);
         }
         PublishId publishId = (flags & HAS_PUBLISH_ID) != 0 ? DedupeTables.readPublishId(in) : null;
@@ -168,6 +170,9 @@ public final class OriginMessageCodec {
         int bodyLength = in.getInt();
         Message message = new Message(
                 exchange, routingKey, in.getRaw(headerLength), in.getRaw(bodyLength), (flags & IS_PERSISTENT) != 0);
+        if ((flags & IS_POSSIBLE_RETRY) != 0) {
+            message = message.withPossibleRetry(true);
+        }
         Message withId = publishId == null ? message : message.withPublishId(publishId);
         return new OriginMessage.Publish(
                 channel,

@@ -7,11 +7,16 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyDeduplicatorTest {
     private static final String HEADER = "x-deduplication-header";
@@ -149,5 +154,99 @@ class KeyDeduplicatorTest {
         assertThat(publish("a")).isTrue();
         configure(Map.of("x-message-deduplication", false));
         assertThat(queue.state.auxiliary().isEmpty()).isTrue();
+    }
+
+    private static Message withTtl(String key, int millis) {
+        byte[] properties = MessageProperties.of(withHeaders(Map.of(HEADER, key))).toBuilder()
+                .expiration(String.valueOf(millis))
+                .toBytes();
+        return new Message("", "q", properties, new byte[1], true);
+    }
+
+    private void configureWindow(boolean hasWindow) {
+        configure(hasWindow ? Map.of("x-cache-ttl", 1_000) : Map.of());
+    }
+
+    @Test
+    void keepsDuplicateOfExpiredMessageBehindHead() {
+        configureWindow(false);
+        publish("head");
+        publish(withTtl("a", 100));
+        queue.loop.advanceMillis(99);
+        assertThat(publish("a")).isFalse();
+
+        queue.loop.advanceMillis(1);
+        assertThat(publish("a")).isTrue();
+        assertThat(publish("a")).isFalse();
+    }
+
+    @Test
+    void keepsDuplicateOfMessageThatExpiresBeforeItsRetry() {
+        configureWindow(false);
+        queue.configure(Map.of("x-delayed-retry-type", "all", "x-delayed-retry-min", 500));
+        LeaderFixture.Client client = queue.consume(2);
+        publish(withTtl("short", 100));
+        publish(withTtl("long", 900));
+
+        queue.inside(() -> client.subscription.settle(1, 2, Settlement.REQUEUE));
+
+        assertThat(publish("short")).isTrue();
+        assertThat(publish("long")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, false", "b, true"})
+    void keepsDuplicateOfMessageDisplacedInSameBatch(String key, boolean isDuplicate) {
+        configureWindow(false);
+        queue.configure(Map.of("x-max-length", 1));
+        publish("a");
+
+        queue.inside(() -> {
+            queue.leader.publish(withHeaders(Map.of(HEADER, "b")), null, 0, false);
+            assertThat(queue.leader.findOriginal(withHeaders(Map.of(HEADER, key))) != null)
+                    .isEqualTo(isDuplicate);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsOnePersistentDuplicateOfTransientMessage(boolean hasWindow) {
+        configureWindow(hasWindow);
+        Message transientCopy =
+                new Message("", "q", withHeaders(Map.of(HEADER, "a")).header(), new byte[1], false);
+        publish(transientCopy);
+        assertThat(publish(transientCopy)).isFalse();
+
+        assertThat(publish("a")).isTrue();
+        assertThat(publish("a")).isFalse();
+        assertThat(publish(transientCopy)).isFalse();
+    }
+
+    @Test
+    void keepsReturningDeadLetterWithoutExtendingWindow() {
+        configureWindow(true);
+        LeaderFixture.Client client = queue.consume(1);
+        publish("a");
+        queue.inside(() -> client.subscription.settle(1, 1, Settlement.REJECT));
+        queue.loop.advanceMillis(999);
+
+        assertThat(publish(withHeaders(Map.of(HEADER, "a", "x-death", List.of(Map.of("queue", "q"))))))
+                .isTrue();
+        assertThat(publish("a")).isFalse();
+        queue.loop.advanceMillis(1);
+        assertThat(publish("a")).isTrue();
+    }
+
+    @Test
+    void keepsRetryOfDeliveryByEarlierLeader() {
+        configureWindow(true);
+        queue.consume(1);
+        publish("a");
+        queue.failOver(QueueSettings.of(Map.of(), Map.of()));
+        configureWindow(true);
+
+        assertThat(publish("a")).isFalse();
+        assertThat(publish(withHeaders(Map.of(HEADER, "a")).withPossibleRetry(true)))
+                .isTrue();
     }
 }

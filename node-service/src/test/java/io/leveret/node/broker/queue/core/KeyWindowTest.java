@@ -99,4 +99,16 @@ class KeyWindowTest {
         largeAccount.close();
         assertThat(memory.usedBytes()).isZero();
     }
+
+    @Test
+    void undoRestoresEarlierEntryOfSameKey() {
+        KeyWindow window = new KeyWindow();
+        window.add(key(7, 10), new MessageId(1, 1));
+        window.add(key(7, 10), new MessageId(1, 2));
+
+        window.undoAdd(new MessageId(1, 2));
+
+        assertThat(find(window.copy(), 7)).isEqualTo(new MessageId(1, 1));
+        assertThat(find(window, 7)).isEqualTo(new MessageId(1, 1));
+    }
 }
