@@ -211,6 +211,12 @@ class BrokenLineTest {
                             + " log.append(new QueueEvent.KeyAdded(live.newest(1).isEmpty() ? MessageId.ZERO : live.newest(1).get(0).id(), keys.newKey(message))); }\n",
                     29),
             new Line(
+                    "a transient duplicate is confirmed before its original is on disk",
+                    CORE + "PublisherSessions.java",
+                    "deduplicator.wasDroppedForKey()",
+                    "false",
+                    338),
+            new Line(
                     "a cut has no keys and no reservation",
                     CORE + "ReplicaState.java",
                     "        queue.setAuxiliary(cut.auxiliary().copy());\n",
@@ -248,13 +254,13 @@ class BrokenLineTest {
                     "broker/queue/core/QueueState.java",
                     "auxiliary.requeueCounts.set(requeued.ids(), requeued.state());",
                     "",
-                    19),
+                    17),
             new Line(
                     "a claim does not repeat requeues",
                     "broker/queue/core/ClaimHandler.java",
                     "settlements.repeat(requeue, purpose)",
                     "{}",
-                    22),
+                    9),
             new Line(
                     "a paused queue delivers",
                     "broker/queue/core/DeliveryLoop.java",

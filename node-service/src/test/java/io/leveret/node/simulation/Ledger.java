@@ -590,7 +590,8 @@ final class Ledger {
                 boolean isThere = now != null
                         && now.generation() == then.generation()
                         && (confirm.isPersistent() || now.boot() == then.boot());
-                boolean wasDeleted = lostByDeletion.getOrDefault(then.generation(), Set.of()).contains(message);
+                boolean wasDeleted =
+                        lostByDeletion.getOrDefault(then.generation(), Set.of()).contains(message);
                 scenarios.recordIf(isThere && wasDeleted, Scenario.DELETED_REPLICA_SET_BACK);
                 if ((isThere && !wasDeleted) || (isAllKept && confirm.isPersistent())) {
                     throw new Violation("I1 confirmed " + (confirm.isPersistent() ? "persistent " : "transient ")
@@ -609,7 +610,8 @@ final class Ledger {
             // The leader may know only the drop event: replicas omit the ids of duplicates from their reports, and a
             // deposed leader forgets a purged id if its successor still has the message out for delivery.
             boolean isDropKnown = dropped.getOrDefault(message, List.of()).stream()
-                    .anyMatch(event -> (duplicates.contains(id) || purges.contains(event)) && Seams.knows(leader, event));
+                    .anyMatch(
+                            event -> (duplicates.contains(id) || purges.contains(event)) && Seams.knows(leader, event));
             scenarios.recordIf(
                     isDropKnown && isPurged && ids.get(message).stream().noneMatch(each -> Seams.knows(leader, each)),
                     Scenario.PURGED_ID_UNKNOWN);

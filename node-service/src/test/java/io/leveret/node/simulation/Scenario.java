@@ -1,5 +1,7 @@
 package io.leveret.node.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** Rare situations that once broke an invariant or its checker. Each has a pinned seed in which it must occur. */
 enum Scenario {
     /** Both leaders of a planned move accept a publish as new, and a merge finds the second copy. */
@@ -23,5 +25,11 @@ enum Scenario {
     /** A merge drops a persistent message for its key, after a transient publish was dropped as its duplicate. */
     ORIGINAL_OF_TRANSIENT_DROPPED,
     /** A passive leader receives a message again that an abandoned mirror is about to drop. */
-    RESTORED_BEFORE_DROP
+    RESTORED_BEFORE_DROP;
+
+    void assertOccurred(Coverage coverage) {
+        assertThat(coverage.scenarios)
+                .as("the scenarios of a pinned seed. To replace it, see docs/internals/testing.md")
+                .containsKey(this);
+    }
 }

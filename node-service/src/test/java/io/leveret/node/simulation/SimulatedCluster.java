@@ -91,7 +91,7 @@ final class SimulatedCluster {
     final boolean hasCorruption;
     private final boolean isSlowDisk;
     private int inSyncMin;
-    private double faultRate;
+    private final double faultRate;
     private final double metadataRate;
     private final long mirrorDeadline;
     /** Whether faults come just after the in-sync set or the leader has changed. */
@@ -223,7 +223,6 @@ final class SimulatedCluster {
         duplicates = new SimulatedDuplicates(new Random(seed * 0x9E3779B97F4A7C15L + 8), true);
         retries = new SimulatedRetries(this, new Random(seed * 0x9E3779B97F4A7C15L + 9));
         queueSettings = retries.addTo(queueSettings);
-        faultRate *= hasPlannedMoves ? 1 : LONG_RUN_FAULT_FACTOR;
         return this;
     }
 

@@ -7,6 +7,8 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Promotion;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The claims and deduplication keys of a run. It has its own random numbers, so other runs keep their schedules. */
 final class SimulatedDuplicates {
@@ -93,7 +96,24 @@ final class SimulatedDuplicates {
         return MessageProperties.of(message).headers().get(HEADER);
     }
 
-    /** Within its window, a key is enqueued once, unless a purge or a lossy promotion has made the queue forget it. */
+    /** A queued original must be as durable as its duplicate and, without a window, must not have expired. */
+    void onDeduplicated(SimulatedReplica leader, Message message, MessageId originalId) {
+        LiveMessage original = leader.state.queue().live().get(originalId);
+        boolean isGone = original == null || original.expiresAtMillis() <= leader.node.executor.currentTimeMillis();
+        if (isMoreDurable(message, original)
+                || (isGone && !settings.deduplication().hasWindow())) {
+            throw new Violation("I17 key " + keyOf(message) + " is dropped for " + originalId + ": " + original);
+        }
+    }
+
+    private static boolean isMoreDurable(Message message, @Nullable LiveMessage original) {
+        return original != null && message.isPersistent() && !original.isPersistent();
+    }
+
+    /**
+     * Within its window, a key is enqueued once, unless a purge or a lossy promotion has made the queue forget it. A
+     * persistent copy may follow a transient one that is still queued.
+     */
     void onAppended(SimulatedReplica leader, MessageId id, QueueEvent event) {
         Deduplication deduplication = settings.deduplication();
         if (event instanceof QueueEvent.Published published
@@ -104,7 +124,11 @@ final class SimulatedDuplicates {
             List<MessageId> earlier = idsByKey.computeIfAbsent(key, none -> new ArrayList<>());
             boolean mayForget = cluster.hasQueueChanges
                     || cluster.ledger(leader.stream.incarnation()).lossyCount() > 0;
-            if (!mayForget && earlier.stream().anyMatch(each -> Seams.knows(leader.state, each))) {
+            LiveMessages live = leader.state.queue().live();
+            if (!mayForget
+                    && earlier.stream()
+                            .anyMatch(each -> Seams.knows(leader.state, each)
+                                    && !isMoreDurable(published.message(), live.get(each)))) {
                 throw new Violation("I17 key " + key + " is enqueued as " + id + ", and was as " + earlier);
             }
             earlier.add(id);

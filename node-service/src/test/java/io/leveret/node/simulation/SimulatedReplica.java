@@ -429,6 +429,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         MessageId original = queue.findOriginal(message);
         if (original != null) {
             node.cluster.coverage.deduplicated++;
+            node.cluster.duplicates.onDeduplicated(this, message, original);
             node.cluster.ledger(stream.incarnation()).deduplicated(message, original, placement.epoch());
         }
         return original != null;

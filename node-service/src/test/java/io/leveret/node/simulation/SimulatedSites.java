@@ -112,6 +112,13 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     }
 
     /** The clients of a cluster that was passive stay away: the ledger knows only the messages of its own. */
+    /** Returns what happened in both clusters. Call once, after the run. */
+    Coverage coverage() {
+        Coverage both = active.coverage();
+        both.add(passive.coverage());
+        return both;
+    }
+
     private static void setRole(SimulatedCluster cluster, VhostReplicationState.Role role) {
         cluster.isPassive |= role == VhostReplicationState.Role.PASSIVE;
         change(

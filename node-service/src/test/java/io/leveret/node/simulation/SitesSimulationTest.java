@@ -19,12 +19,15 @@ class SitesSimulationTest {
         long rounds = SEEDS.all().size();
         long promises = 0;
         long onlyThere = 0;
+        Map<Scenario, Long> scenarios = new TreeMap<>();
         for (long seed : SEEDS.all()) {
             SimulatedSites sites = SEEDS.run(seed, SitesSimulationTest::run);
             promises += sites.promisesChecked;
             onlyThere += sites.onlyThere;
+            sites.coverage().scenarios.keySet().forEach(scenario -> scenarios.putIfAbsent(scenario, seed));
         }
-        System.out.println(rounds + " seeds: " + promises + " lags checked, " + onlyThere + " messages set aside");
+        System.out.println(rounds + " seeds: " + promises + " lags checked, " + onlyThere
+                + " messages set aside, scenarios " + scenarios);
         if (!SEEDS.isTraced()) {
             assertThat(promises).isPositive();
             assertThat(onlyThere).isPositive();
@@ -50,7 +53,8 @@ class SitesSimulationTest {
 
     @Test
     void aMirrorKeepsAMessageThatThePassiveLeaderReceivedAgain() {
-        SEEDS.run(RESTORED_BEFORE_DROP, SitesSimulationTest::run);
+        Scenario.RESTORED_BEFORE_DROP.assertOccurred(
+                SEEDS.run(RESTORED_BEFORE_DROP, SitesSimulationTest::run).coverage());
     }
 
     private static SimulatedSites run(long seed) {
