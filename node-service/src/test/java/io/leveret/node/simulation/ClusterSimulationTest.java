@@ -37,14 +37,15 @@ class ClusterSimulationTest {
     @CsvSource(textBlock = """
             ACCEPTED_TWICE_DURING_MOVE,    NO_EVICTIONS,    1014179
             DUPLICATE_IS_LAST_COPY,        CHANGING,        3501711531
-            INHERITED_DUPLICATE,           RETRIES,         431
-            UNLISTED_DUPLICATE,            DEDUP_ACCIDENTS, 68
+            INHERITED_DUPLICATE,           RETRIES,         16352
+            UNLISTED_DUPLICATE,            DEDUP_ACCIDENTS, 3083
             DROPPED_PUBLISH_RETURNS,       DEDUP_ACCIDENTS, 39
             ABANDONED_COPY_DELIVERED,      DEDUP_ACCIDENTS, 7027996
             UNCONFIRMED_PUBLISH_OVERTAKES, DEDUP_ACCIDENTS, 11003079
-            PURGED_ID_UNKNOWN,             DEDUP_ACCIDENTS, 11010163
+            UNCOMMITTED_DROP_OF_LAST_COPY, DEDUP_ACCIDENTS, 11010163
+            ACCEPTED_AFTER_DROP,           RETRIES,         17778
             DELETED_REPLICA_SET_BACK,      DEDUP_ACCIDENTS, 20008043
-            ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           1517
+            ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326
             """)
     void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed) {
         scenario.assertOccurred(simulate(run, seed));

@@ -31,6 +31,8 @@ final class Ledger {
 
     private record Lossy(long epoch, Promotion.Kind kind) {}
 
+    private record Copy(long generation, PublishId message) {}
+
     private record Settle(MessageId event, PublishId message) {}
 
     /** A publish that the leader of an epoch took for a duplicate. It is named by its body. */
@@ -64,8 +66,8 @@ final class Ledger {
     /** Messages whose record was corrupted on some disk. */
     private final Set<PublishId> corrupt = new HashSet<>();
 
-    /** By generation of a replica that was deleted and returned from a snapshot: the messages that it lost. */
-    private final Map<Long, Set<PublishId>> lostByDeletion = new HashMap<>();
+    /** The copies that surviving replicas have removed on purpose, each with the cause. */
+    private final Map<Copy, Scenario> removedCopies = new HashMap<>();
 
     private final List<Lossy> lossy = new ArrayList<>();
     private final Map<Long, List<PublishId>> confirmedWhenRecovered = new HashMap<>();
@@ -167,9 +169,18 @@ final class Ledger {
         isSetBack = true;
     }
 
-    /** The replica of this generation no longer counts as a surviving holder of the message. */
+    /** The replica was deleted, and has returned from a snapshot without the message. */
     void deletedFrom(long generation, PublishId message) {
-        lostByDeletion.computeIfAbsent(generation, each -> new HashSet<>()).add(message);
+        removedCopies.put(new Copy(generation, message), Scenario.DELETED_REPLICA_SET_BACK);
+    }
+
+    /** A mirror resynchronises. It can no longer undo its purges and drops, even if its leader never saw them. */
+    void cut(long generation, ReplicaState mirror) {
+        for (PublishId message : dropped.keySet()) {
+            if (!isHeld(message, mirror) && isDropped(message, mirror)) {
+                removedCopies.put(new Copy(generation, message), Scenario.UNCOMMITTED_DROP_OF_LAST_COPY);
+            }
+        }
     }
 
     /** A node brings a replica that the metadata had given up. After a thaw, nobody recognises the duplicates in it. */
@@ -329,13 +340,23 @@ final class Ledger {
     }
 
     /** A leader confirms publishes. */
-    void answering(ChannelKey channel, long from, long to, ReplicaSet placement) {
+    void answering(ChannelKey channel, long from, long to, ReplicaSet placement, MessageId committed) {
         List<ReplicaSet.Replica> inSync = placement.replicas().stream()
                 .filter(ReplicaSet.Replica::isInSync)
                 .toList();
         for (long number = from; number <= to; number++) {
             answers.put(origin(channel, number), new Confirm(false, inSync));
             answerEpochs.put(origin(channel, number), placement.epoch());
+            // A dropped publish is accepted if it is resent after its key has left. If transient, it is confirmed
+            // first.
+            for (MessageId id : ids.getOrDefault(origin(channel, number), List.of())) {
+                if (id.epoch() == placement.epoch()
+                        && id.compareTo(committed) <= 0
+                        && !contents.get(id).isPersistent()) {
+                    MessageId original = originals.remove(new Duplicate(channel + " " + number, id.epoch()));
+                    scenarios.recordIf(original != null, Scenario.ACCEPTED_AFTER_DROP);
+                }
+            }
         }
     }
 
@@ -590,10 +611,9 @@ final class Ledger {
                 boolean isThere = now != null
                         && now.generation() == then.generation()
                         && (confirm.isPersistent() || now.boot() == then.boot());
-                boolean wasDeleted =
-                        lostByDeletion.getOrDefault(then.generation(), Set.of()).contains(message);
-                scenarios.recordIf(isThere && wasDeleted, Scenario.DELETED_REPLICA_SET_BACK);
-                if ((isThere && !wasDeleted) || (isAllKept && confirm.isPersistent())) {
+                Scenario removal = removedCopies.get(new Copy(then.generation(), message));
+                scenarios.recordIf(isThere && removal != null, removal);
+                if ((isThere && removal == null) || (isAllKept && confirm.isPersistent())) {
                     throw new Violation("I1 confirmed " + (confirm.isPersistent() ? "persistent " : "transient ")
                             + message + " " + ids.get(message) + " is lost; in sync was " + confirm.inSync());
                 }
@@ -607,14 +627,9 @@ final class Ledger {
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             // A purge also settles messages that its leader did not have.
             boolean isPurged = purges.stream().anyMatch(purge -> id.compareTo(purge) < 0);
-            // The leader may know only the drop event: replicas omit the ids of duplicates from their reports, and a
-            // deposed leader forgets a purged id if its successor still has the message out for delivery.
-            boolean isDropKnown = dropped.getOrDefault(message, List.of()).stream()
-                    .anyMatch(
-                            event -> (duplicates.contains(id) || purges.contains(event)) && Seams.knows(leader, event));
-            scenarios.recordIf(
-                    isDropKnown && isPurged && ids.get(message).stream().noneMatch(each -> Seams.knows(leader, each)),
-                    Scenario.PURGED_ID_UNKNOWN);
+            // Replicas omit the ids of duplicates from their reports, so the leader learns only of the drop event.
+            boolean isDropKnown = duplicates.contains(id)
+                    && dropped.getOrDefault(message, List.of()).stream().anyMatch(event -> Seams.knows(leader, event));
             if (expired.contains(id) || isDropKnown || ((isGone || isPurged) && Seams.knows(leader, id))) {
                 return true;
             }

@@ -18,8 +18,10 @@ enum Scenario {
     ABANDONED_COPY_DELIVERED,
     /** A volume returns with an unconfirmed publish, which overtakes an earlier one of its channel. */
     UNCONFIRMED_PUBLISH_OVERTAKES,
-    /** The last leader knows the purge that removed a confirmed message, but not the message's id. */
-    PURGED_ID_UNKNOWN,
+    /** A deposed leader purges or drops a confirmed message, and its successor loses the other copy. */
+    UNCOMMITTED_DROP_OF_LAST_COPY,
+    /** A leader drops a transient publish for its key, and then accepts and confirms its resend. */
+    ACCEPTED_AFTER_DROP,
     /** A snapshot brings back a deleted replica without a confirmed message that only it had. */
     DELETED_REPLICA_SET_BACK,
     /** A merge drops a persistent message for its key, after a transient publish was dropped as its duplicate. */

@@ -274,6 +274,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                 leader.onMessage(from, toLeader);
             }
         } else if (message instanceof ReplicaMessage.ToMirror toMirror && mirror != null) {
+            if (message instanceof ReplicaMessage.CutBegin) {
+                node.cluster.ledger(stream.incarnation()).cut(stream.generation(), state);
+            }
             IdRangeSet duplicates = Seams.duplicates(state).copy();
             mirror.onMessage(from, toMirror);
             scenarios().onMirrorMessage(state, message, duplicates);
@@ -476,7 +479,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     @Override
     public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
         if (isConfirmed) {
-            node.cluster.ledger(stream.incarnation()).answering(channel, from, to, placement);
+            node.cluster.ledger(stream.incarnation()).answering(channel, from, to, placement, leader.committed());
         } else {
             checkNotPassive("nacks");
             boolean isEnough = placement.replicas().stream()
