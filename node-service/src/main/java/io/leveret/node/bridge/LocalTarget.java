@@ -22,9 +22,11 @@ import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.MessagePool;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,8 +53,11 @@ final class LocalTarget implements Target {
     private volatile @Nullable QueueHandle handle;
     private volatile boolean isBlocked;
     private volatile boolean isClosed;
-    /** The queues that have refused each message, by tag. A retry is sent only to those queues. */
-    private final Map<Long, RoutedMessage> pendingRetries = new ConcurrentHashMap<>();
+    /** The refused messages, by tag. */
+    private final Map<Long, Retry> pendingRetries = new ConcurrentHashMap<>();
+
+    /** A message with the queues that have refused it, and those that have it and must not get it again. */
+    private record Retry(RoutedMessage refused, Set<QueueHandle> confirmedBy) {}
 
     LocalTarget(LocalBroker broker, MessagePool memory, BridgePlan plan, BrokerAddress address) {
         this.broker = broker;
@@ -119,13 +124,10 @@ final class LocalTarget implements Target {
     @Override
     public void publish(long tag, Message message, boolean isPossibleDuplicate) {
         blockIfAlarmed();
-        RoutedMessage retry = pendingRetries.remove(tag);
+        Retry retry = pendingRetries.remove(tag);
         RoutedMessage routed;
         try {
-            // Route a retry again if one of its queues was deleted, as it may have been redeclared with a higher limit.
-            routed = retry != null && retry.queues().stream().noneMatch(QueueHandle::isDeleted)
-                    ? retry
-                    : route(tag, message);
+            routed = retry == null ? route(tag, message) : reroute(tag, message, retry);
         } catch (AccessRefusedException | BridgeException e) {
             listener().onFailure(String.valueOf(e.getMessage()));
             return;
@@ -138,8 +140,9 @@ final class LocalTarget implements Target {
             }
             return;
         }
+        Set<QueueHandle> confirmedBy = retry == null ? Set.of() : retry.confirmedBy;
         if (plan.target().queue() == null
-                ? routed.destinationCount() == 0
+                ? routed.destinationCount() == 0 && confirmedBy.isEmpty()
                 : routed.queues().isEmpty()) {
             listener().onUnroutable();
         }
@@ -157,7 +160,7 @@ final class LocalTarget implements Target {
                             listener().onWritable();
                         }
                     }
-                    onPublishCompleted(tag, routed, refusing, retry != null);
+                    onPublishCompleted(tag, routed, refusing, confirmedBy);
                 }));
     }
 
@@ -176,6 +179,19 @@ final class LocalTarget implements Target {
         QueueHandle queue = plan.target().keepsOrigin() ? handle : null;
         RoutedMessage routed = admit(message, queue);
         return routed.destinationCount() == 0 && listener().refreshDefinitionsFor(tag) ? admit(message, queue) : routed;
+    }
+
+    /** Routes a retry again if one of its queues was deleted, as it may have been redeclared. */
+    private RoutedMessage reroute(long tag, Message message, Retry retry) throws BridgeException {
+        if (retry.refused.queues().stream().noneMatch(QueueHandle::isDeleted)) {
+            return retry.refused;
+        }
+        RoutedMessage routed = route(tag, message);
+        return new RoutedMessage(
+                routed.message(),
+                routed.queues().stream()
+                        .filter(queue -> !retry.confirmedBy.contains(queue))
+                        .toList());
     }
 
     /** Routes a message. Blocks the bridge's thread while this node's copy of the cluster metadata may be stale. */
@@ -210,22 +226,25 @@ final class LocalTarget implements Target {
         }
     }
 
-    private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
+    private void onPublishCompleted(
+            long tag, RoutedMessage routed, List<QueueHandle> refusing, Set<QueueHandle> confirmedEarlier) {
         String targetQueue = plan.target().queue();
-        // A deleted queue confirms and drops messages. On a retry, count that as a refusal so that routing is redone.
-        List<QueueHandle> failed = isRetry && targetQueue == null
-                ? routed.queues().stream()
-                        .filter(handle -> handle.isDeleted() || refusing.contains(handle))
-                        .toList()
-                : refusing;
-        if (!failed.isEmpty()) {
-            pendingRetries.put(tag, new RoutedMessage(routed.message(), failed));
-            String queue = failed.get(0).name().value();
-            listener().onRefused(List.of(tag), "queue '" + queue + "' is full, or has no leader", true);
-        } else if (targetQueue != null
+        // Without confirms nothing is retried, so a deleted queue behind an exchange is like a missing binding.
+        List<QueueHandle> failed = plan.ackMode() == AckMode.ON_CONFIRM || refusing.isEmpty()
+                ? refusing
+                : refusing.stream().filter(queue -> !queue.isDeleted()).toList();
+        if (targetQueue != null
                 && !routed.queues().isEmpty()
                 && routed.queues().get(0).isDeleted()) {
             listener().onFailure("destination queue '" + targetQueue + "' no longer exists");
+        } else if (!failed.isEmpty()) {
+            Set<QueueHandle> confirmedBy = new HashSet<>(confirmedEarlier);
+            confirmedBy.addAll(routed.queues());
+            failed.forEach(confirmedBy::remove);
+            pendingRetries.put(tag, new Retry(new RoutedMessage(routed.message(), failed), confirmedBy));
+            QueueHandle queue = failed.get(0);
+            String cause = queue.isDeleted() ? "was deleted" : "is full, or has no leader";
+            listener().onRefused(List.of(tag), "queue '" + queue.name().value() + "' " + cause, true);
         } else {
             listener().onConfirmed(List.of(tag));
         }

@@ -3,6 +3,7 @@ package io.leveret.node.crosscluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.deadletter.ManualForwarder;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -85,8 +86,11 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                             core::append,
                             this::read,
                             DeliveryMemory.standalone(),
-                            (id, message, why, attempts, committed) ->
-                                    deadLetters.add(new DeadLetter(body(message), () -> inBatch(committed))),
+                            store -> new ManualForwarder(
+                                    executor,
+                                    store,
+                                    (id, message, confirm) ->
+                                            deadLetters.add(new DeadLetter(body(message), () -> inBatch(confirm)))),
                             new KeyMemory(0),
                             Inheritance.unknown(state.end()),
                             this),

@@ -3,6 +3,7 @@ package io.leveret.node.simulation;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.message.IdRangeSet;
@@ -20,7 +21,6 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
-import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -48,6 +48,9 @@ final class SimulatedDeadLetters {
     /** A deliberate fault: the source tells the target to forget a dead letter before its settle is safe. */
     final boolean isToldAtOnce;
 
+    /** Whether the feature flag for pending dead letters is enabled. */
+    final boolean isReplicated;
+
     private final InMemoryDefinitions definitions = new InMemoryDefinitions();
     /** The router of each process. */
     private final Map<ManualExecutor, DeadLetterRouter> routers = new IdentityHashMap<>();
@@ -56,6 +59,7 @@ final class SimulatedDeadLetters {
 
     SimulatedDeadLetters(long seed, Seams seams, boolean isToldAtOnce, boolean isTraced) {
         this.isToldAtOnce = isToldAtOnce;
+        isReplicated = seed % 4 != 0;
         random = new Random(seed);
         source = new SimulatedCluster(seed, seams, isTraced, SimulatedCluster.Role.SOURCE);
         target = new SimulatedCluster(seed + 1_000_000, seams, isTraced, SimulatedCluster.Role.TARGET);

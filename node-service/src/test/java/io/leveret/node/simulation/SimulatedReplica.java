@@ -154,6 +154,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             node.cluster.retries.onLeading(this);
         }
         served.start(false, duplicates == null ? DuplicateSettings.NONE : duplicates.settings);
+        queue.setReplicatingDeadLetters(node.cluster.deadLetters != null && node.cluster.deadLetters.isReplicated);
         isAwaitingClaims = queue.beginClaimWait();
         if (isAwaitingClaims) {
             endClaimWaitLater(queue, 3);

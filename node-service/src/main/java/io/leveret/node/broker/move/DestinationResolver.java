@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.node.broker.deadletter.DeadLetterConverter;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
@@ -11,7 +12,6 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.broker.vhost.DeadLetterConverter;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.PublishSource;
 import io.leveret.node.broker.vhost.RoutedMessage;
@@ -86,7 +86,10 @@ final class DestinationResolver {
         QueueHandle queue = vhost.findQueue(name, NO_CONNECTION);
         return queue == null
                 ? MoveRoute.failed(message, "queue '" + name + "' does not exist, or is exclusive")
-                : new MoveRoute(message, publishPath.admit(message, queue).queues(), null);
+                : new MoveRoute(
+                        DeadLetterConverter.asMoved(message),
+                        publishPath.admit(message, queue).queues(),
+                        null);
     }
 
     private MoveRoute routeToDeadLetterExchange(Message message) {
@@ -110,13 +113,6 @@ final class DestinationResolver {
         } catch (BrokerException e) {
             return MoveRoute.failed(message, String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Whether all queues of the route still exist. Needed because a deleted queue confirms every publish. */
-    boolean queuesExist(MoveRoute route) {
-        return vhost.refreshHandles(new RoutedMessage(route.message, route.queues))
-                .queues()
-                .equals(route.queues);
     }
 
     /** Whether the queue was deleted, even if it has since been redeclared. */

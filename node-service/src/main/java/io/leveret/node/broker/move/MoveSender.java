@@ -136,12 +136,15 @@ final class MoveSender {
     }
 
     private MoveRoute applyConfirms(MoveRoute route, List<QueueHandle> nackedBy) {
-        if (!nackedBy.isEmpty()) {
-            return MoveRoute.failed(
-                    route.message(),
-                    exclude(nackedBy.get(0), "did not confirm: it is full, or has no leader, or too few mirrors"));
+        if (nackedBy.isEmpty()) {
+            return route;
         }
-        return resolver.queuesExist(route) ? route : MoveRoute.failed(route.message(), "the destination was deleted");
+        QueueHandle queue = nackedBy.get(0);
+        return MoveRoute.failed(
+                route.message(),
+                queue.isDeleted()
+                        ? "the destination was deleted"
+                        : exclude(queue, "did not confirm: it is full, or has no leader, or too few mirrors"));
     }
 
     private String exclude(QueueHandle queue, String reason) {

@@ -116,7 +116,8 @@ final class SelectedSource {
     /** Stores the matches of a slice, and counts all its other messages as scanned. */
     private CompletionStage<List<Delivery>> advance(Slice slice, List<Entry> found, int unreadableCount) {
         matches = found.stream()
-                .filter(entry -> entry.status().state() != State.UNACKED)
+                .filter(entry -> entry.status().state() != State.UNACKED
+                        || (entry.status().isDeadLetter() && selectsByState()))
                 .toList();
         counters.recordSkipped("it is unacked", found.size() - matches.size());
         counters.recordSkipped(UNREADABLE, unreadableCount);
@@ -191,6 +192,12 @@ final class SelectedSource {
         List<MessageId> ids = held;
         held = List.of();
         return taker.giveBack(ids);
+    }
+
+    /** Pending dead letters are taken only on request, by a filter for unacked messages. */
+    private boolean selectsByState() {
+        MessageFilter filter = request.filter();
+        return filter != null && filter.state() != null;
     }
 
     private boolean isDeletion() {

@@ -8,7 +8,6 @@ package io.leveret.node.broker.queue;
  * @param removalsPerTurn messages expired or dropped per turn
  * @param releasesPerTurn due retries released per turn
  * @param deadLettersInFlight dead letters that have been sent to their targets, but not yet committed
- * @param refusedInFlight refused publishes (reject-publish-dlx) being dead-lettered at a time
  * @param messagesPerRead messages that one disk read fetches for delivery
  * @param reservedDeliveries ready messages that a limited delivery reservation covers
  * @param deliveriesInFlight deliveries on their way to a subscriber on another executor. The default equals a
@@ -19,9 +18,9 @@ public record BatchLimits(
         int removalsPerTurn,
         int releasesPerTurn,
         int deadLettersInFlight,
-        int refusedInFlight,
+
         int messagesPerRead,
         int reservedDeliveries,
         int deliveriesInFlight) {
-    public static final BatchLimits DEFAULT = new BatchLimits(512, 1024, 1024, 256, 4096, 256, 1 << 16, 8192);
+    public static final BatchLimits DEFAULT = new BatchLimits(512, 1024, 1024, 256, 256, 1 << 16, 8192);
 }

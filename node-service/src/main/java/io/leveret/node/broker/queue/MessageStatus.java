@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
  * @param dueAtMillis the wall-clock time at which a retrying or delayed message is due, otherwise null
  * @param isRedelivered whether its next delivery will be marked as redelivered
  * @param acceptedAtMillis about when the queue accepted it, or null if that is unknown
+ * @param isDeadLetter whether it is unacked because it waits for its dead-letter targets
  */
 public record MessageStatus(
         State state,
         long deliveryCount,
         @Nullable Long dueAtMillis,
         boolean isRedelivered,
-        @Nullable Long acceptedAtMillis) {
+        @Nullable Long acceptedAtMillis,
+        boolean isDeadLetter) {
 
     public enum State {
         READY,

@@ -20,6 +20,11 @@ public interface QueueHandle {
     /** Whether the queue was deleted. A redeclared queue has a new handle. May be called from any thread. */
     boolean isDeleted();
 
+    /** Whether the queue has a leader, according to this node's metadata. Thread-safe. */
+    default boolean hasLeader() {
+        return true;
+    }
+
     /** Whether publishes are likely to be delayed, because the leader is missing or unresponsive. Thread-safe. */
     default boolean isStalled() {
         return false;

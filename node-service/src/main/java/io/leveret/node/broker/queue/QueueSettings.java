@@ -131,6 +131,16 @@ public record QueueSettings(
         return retry != null || (deliveryLimit != NOT_COUNTED && deliveryLimit != UNLIMITED);
     }
 
+    /** Whether the queue has a length limit at which it refuses publishes. */
+    public boolean mayRefusePublishes() {
+        return overflow != Overflow.DROP_HEAD && !allows(UNLIMITED, UNLIMITED);
+    }
+
+    /** Whether a publish that exceeds a length limit becomes a dead letter. */
+    public boolean deadLettersRefused() {
+        return overflow == Overflow.REJECT_PUBLISH_DLX && hasDeadLetterExchange;
+    }
+
     /** Whether the given number of messages and total body size are within the limits. */
     public boolean allows(long messages, long bytes) {
         return messages <= maxLength && bytes <= maxLengthBytes;

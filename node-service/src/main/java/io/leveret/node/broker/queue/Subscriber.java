@@ -13,6 +13,11 @@ public interface Subscriber {
      */
     boolean isWritable();
 
+    /** Whether the client is on another node, so that {@link #isWritable} refers to the link instead of its socket. */
+    default boolean isRemote() {
+        return false;
+    }
+
     /** Delivers a message. Numbers start at 1, and identify the delivery in {@link Subscription#settle}. */
     void deliver(long number, Message message, boolean isRedelivered);
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publisher for sources other than client channels. Aggregates the results from all destination queues into one per
- * message: the list of queues that refused it, which is empty for a confirm. Owned by its executor.
+ * message: the list of queues that refused it, which is empty for a confirm. A deleted queue counts as refusing, because
+ * callers remove their own copy after a confirm. Owned by its executor.
  *
  * <p>The caller must limit the memory used by its messages. A message routed to several queues waits until memory for
  * its copies is reserved in {@link PublishMemory}, and later messages wait behind it.
@@ -159,7 +160,11 @@ public final class ConfirmAggregator implements Publisher {
     /** Acks messages by id. The result is true if they have been permanently removed from the queue. */
     public CompletionStage<Boolean> settle(QueueHandle queue, IdRangeSet ids) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        queue.settle(this, registerCopy(new Outcome(1, nackedBy -> result.complete(nackedBy.isEmpty())), queue), ids);
+        queue.settle(
+                this,
+                registerCopy(
+                        new Outcome(1, nackedBy -> result.complete(nackedBy.isEmpty() || queue.isDeleted())), queue),
+                ids);
         return result;
     }
 
@@ -177,7 +182,7 @@ public final class ConfirmAggregator implements Publisher {
         if (copy == null) {
             return;
         }
-        if (!isConfirmed && copy.queue != null) {
+        if (copy.queue != null && (!isConfirmed || copy.queue.isDeleted())) {
             copy.outcome.nackedBy.add(copy.queue);
         }
         copy.releaseMemory();
@@ -187,6 +192,16 @@ public final class ConfirmAggregator implements Publisher {
         if (reservation == null) {
             sendWaiting();
         }
+    }
+
+    /** Withdraws the unconfirmed copies for a queue, and reports them as refused. The queue may have them or not. */
+    public void abort(QueueHandle queue) {
+        List<Long> numbers = inFlight.entrySet().stream()
+                .filter(entry -> queue.equals(entry.getValue().queue))
+                .map(Map.Entry::getKey)
+                .toList();
+        queue.onPublisherClosed(this);
+        numbers.forEach(number -> onPublishResult(number, false));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,11 @@ public final class VirtualHosts {
         return new ConfirmAggregator(executor, memory(), isResentByOthers, null);
     }
 
-    MessagePool memory() {
+    public ConfirmAggregator newDeadLetterPublisher(SerialExecutor executor, DeadLetterSource source) {
+        return new ConfirmAggregator(executor, memory(), true, source);
+    }
+
+    private MessagePool memory() {
         return services.publishing().memory();
     }
 

@@ -79,7 +79,9 @@ public enum Feature {
     /** An older node cannot decode conditional deletions, and always deletes a delay queue with its exchange. */
     ATOMIC_DELETION("Check the conditions of a deletion where it takes effect"),
     /** An older node cannot store a pause, and would continue to deliver. */
-    QUEUE_PAUSE("Pause and resume the deliveries of a queue");
+    QUEUE_PAUSE("Pause and resume the deliveries of a queue"),
+    /** An older node cannot decode the state of a queue that has pending dead letters but no reservation. */
+    PENDING_DEAD_LETTERS("Replicate which messages of a classic queue wait for their dead-letter targets");
 
     private final String description;
 

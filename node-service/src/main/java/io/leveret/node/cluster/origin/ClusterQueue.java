@@ -108,6 +108,11 @@ final class ClusterQueue implements QueueHandle {
     // ---- publishers
 
     @Override
+    public boolean hasLeader() {
+        return route.leader().node() != null;
+    }
+
+    @Override
     public boolean isStalled() {
         return publishers.isStalled();
     }

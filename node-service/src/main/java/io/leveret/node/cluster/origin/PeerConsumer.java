@@ -245,6 +245,11 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public boolean needsMessageIds() {
         return needsMessageIds;
     }

@@ -8,10 +8,7 @@ import io.leveret.node.runtime.SerialExecutor;
 /** Creates the dead-letter sink for each queue that this node leads. */
 @FunctionalInterface
 public interface DeadLetterSinkFactory {
-    /** Drops all dead letters. */
-    DeadLetterSinkFactory DISCARDING =
-            (queue, source, executor) -> (id, message, reason, attempts, onCommitted) -> executor.execute(onCommitted);
 
-    /** Creates a sink, which is called on the queue's executor and runs its commit callbacks there. */
+    /** Creates a sink, which is called on the queue's executor. */
     DeadLetterSink create(QueueName queue, DeadLetterSource source, SerialExecutor executor);
 }

@@ -41,10 +41,12 @@ final class FlushScheduler {
     boolean isDeferrable(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
                 && ((queued.event() instanceof QueueEvent.Requeued requeued
-                                && requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED)
+                                && (requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED
+                                        || requeued.state().isDeadLetter()))
                         || (isLingering && queued.event() instanceof QueueEvent.Published)
                         || (queued.event() instanceof QueueEvent.Settled settled
-                                && settled.reason() == QueueEvent.Reason.ACKED));
+                                && (settled.reason() == QueueEvent.Reason.ACKED
+                                        || settled.reason() == QueueEvent.Reason.DEAD_LETTERED)));
     }
 
     void onEvent(ReplicaRecord.Event event) {

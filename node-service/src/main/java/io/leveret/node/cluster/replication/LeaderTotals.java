@@ -1,17 +1,15 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.broker.message.IdRangeSet;
-import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.core.DeadLetterForwarder;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.DeadLetterStore;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Node-wide counters of mirror evictions and of dead-lettered, dropped, merged and duplicate messages. Thread-safe. */
 public final class LeaderTotals {
@@ -86,38 +84,26 @@ public final class LeaderTotals {
     DeadLetterSink withCounters(DeadLetterSink sink) {
         return new DeadLetterSink() {
             @Override
-            public void deadLetter(
-                    @Nullable MessageId id,
-                    Message message,
-                    QueueEvent.Reason reason,
-                    long attempts,
-                    Runnable onCommitted) {
+            public DeadLetterForwarder open(DeadLetterStore store) {
+                return sink.open(store);
+            }
+
+            @Override
+            public void onDeadLettered(QueueEvent.Reason reason) {
                 deadLettered.get(reason.ordinal()).increment();
-                sink.deadLetter(id, message, reason, attempts, () -> {
-                    deadLettersConfirmed.increment();
-                    onCommitted.run();
-                });
+                sink.onDeadLettered(reason);
+            }
+
+            @Override
+            public void onConfirmed() {
+                deadLettersConfirmed.increment();
+                sink.onConfirmed();
             }
 
             @Override
             public void onDropped(QueueEvent.Reason reason) {
                 dropped.get(reason.ordinal()).increment();
                 sink.onDropped(reason);
-            }
-
-            @Override
-            public void onRefusedPublishDropped() {
-                sink.onRefusedPublishDropped();
-            }
-
-            @Override
-            public void onSettled(IdRangeSet deadLetters, MessageId floor) {
-                sink.onSettled(deadLetters, floor);
-            }
-
-            @Override
-            public void close() {
-                sink.close();
             }
         };
     }

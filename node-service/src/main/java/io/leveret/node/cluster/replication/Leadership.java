@@ -138,9 +138,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 policy.mode(),
                 PlannedMove.DEFAULT_TIMEOUTS,
                 () -> context.deliveredIdsFile.isRecorded(replica.generation()));
-        Runnable scheduleEndOfBatch = () -> replica.endOfBatchTask().schedule();
+        // A refused publish is nacked immediately, so delayed confirms would not throttle its publisher.
         this.admission = new AdmissionQueue(
-                replica, core, this::handleOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
+                replica,
+                core,
+                this::handleOriginMessage,
+                () -> core().isDelayingTransients() && queue().storesRefusedPublishes());
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         this.conditionalDeleter = new ConditionalDeleter(replica, core, queue);
         // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
@@ -178,6 +181,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         queue.setPaused(policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         driver.start(context.isPaused(), policy.duplicates());
+        queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
         if (!core.placement().isOpened() && queue.beginClaimWait()) {
             context.claimSource()
@@ -222,6 +226,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         core.configure(policy.replication());
         restoreHandler.configure(policy.queue());
         queue.configure(policy.duplicates());
+        queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         queue.setPaused(policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         driver.configure(policy.mode());

@@ -26,14 +26,17 @@ record QueuePolicy(
         QueueMode mode,
         DuplicateSettings duplicates,
         boolean recordsAge,
+        boolean replicatesDeadLetters,
         boolean isPaused) {
     /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
-        return new QueuePolicy(queue, replication, isLazy, modeOf(role), duplicates, recordsAge, isPaused);
+        return new QueuePolicy(
+                queue, replication, isLazy, modeOf(role), duplicates, recordsAge, replicatesDeadLetters, isPaused);
     }
 
     QueuePolicy withPaused(boolean isPaused) {
-        return new QueuePolicy(queue, replication, isLazy, mode, duplicates, recordsAge, isPaused);
+        return new QueuePolicy(
+                queue, replication, isLazy, mode, duplicates, recordsAge, replicatesDeadLetters, isPaused);
     }
 
     /** Returns a copy without the settings whose feature flags are disabled. */
@@ -45,7 +48,14 @@ record QueuePolicy(
                 mayClaim ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
                 flags.isEnabled(Feature.MESSAGE_DEDUPLICATION) ? duplicates.deduplication() : null);
         return new QueuePolicy(
-                queue, replication, isLazy, mode, supported, flags.isEnabled(Feature.MESSAGE_AGE), isPaused);
+                queue,
+                replication,
+                isLazy,
+                mode,
+                supported,
+                flags.isEnabled(Feature.MESSAGE_AGE),
+                flags.isEnabled(Feature.PENDING_DEAD_LETTERS),
+                isPaused);
     }
 
     static QueueMode modeOf(VhostReplicationState.Role role) {
@@ -67,6 +77,7 @@ record QueuePolicy(
                 new DuplicateSettings(
                         DuplicateSettings.Claims.of(definition, policy.definition()),
                         Deduplication.of(definition.arguments(), policy.definition())),
+                true,
                 true,
                 false);
     }

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
@@ -50,7 +51,7 @@ final class ReplicaContext {
 
     private volatile boolean isPaused;
     /** Set once by {@link LocalReplicas#setDeadLetterSinkFactory}. */
-    private volatile DeadLetterSinkFactory deadLetterSinkFactory = DeadLetterSinkFactory.DISCARDING;
+    private volatile DeadLetterSinkFactory deadLetterSinkFactory = (queue, source, executor) -> DeadLetterSink.NONE;
 
     /** Set once by {@link LocalReplicas#setDeliveryMemory}. */
     private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();

@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.deadletter.ManualForwarder;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
@@ -91,7 +92,7 @@ public final class MemoryQueue implements QueueHandle {
                             throw new IllegalStateException("bodies stay in memory");
                         },
                         DeliveryMemory.standalone(),
-                        (id, message, why, attempts, committed) -> committed.run(),
+                        store -> new ManualForwarder(executor, store, (id, message, confirm) -> confirm.run()),
                         new KeyMemory(0),
                         Inheritance.unknown(MessageId.ZERO),
                         end),

@@ -19,21 +19,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A queue that only records what it receives. */
-final class StoredQueue implements QueueHandle {
+public final class StoredQueue implements QueueHandle {
     private final QueueName name;
     long ready;
     int consumers;
     boolean isUnavailable;
-    boolean isRefusing;
-    boolean isDeleted;
-    boolean isStalled;
+    public boolean isRefusing;
+    public boolean isDeleted;
+    public boolean isStalled;
+    public boolean hasLeader = true;
     private final List<Runnable> withheld = new ArrayList<>();
     int closedPublishers;
     Runnable beforeCounts = () -> {};
-    final List<Message> messages = new ArrayList<>();
-    final List<String> settledDeadLetters = new ArrayList<>();
+    public final List<Message> messages = new ArrayList<>();
+    public final List<String> settledDeadLetters = new ArrayList<>();
 
-    StoredQueue(QueueName name) {
+    public StoredQueue(QueueName name) {
         this.name = name;
     }
 
@@ -63,7 +64,12 @@ final class StoredQueue implements QueueHandle {
         return isStalled;
     }
 
-    void recover() {
+    @Override
+    public boolean hasLeader() {
+        return hasLeader;
+    }
+
+    public void recover() {
         isStalled = false;
         List.copyOf(withheld).forEach(Runnable::run);
         withheld.clear();

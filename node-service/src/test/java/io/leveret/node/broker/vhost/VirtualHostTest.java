@@ -14,6 +14,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.deadletter.DeadLetterTarget;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.message.Message;

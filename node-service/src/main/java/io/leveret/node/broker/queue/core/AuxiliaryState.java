@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * to synchronise. Deterministic. Owned by the queue's executor.
  *
  * <pre>
- * auxiliary = flags(1) [epoch upTo sinceEpoch counts] keys [times]
- * flags     = 1 has a reservation, 2 has due times and accept times
+ * auxiliary = flags(1) [epoch upTo sinceEpoch] [counts] keys [times]
+ * flags     = 1 has a reservation and counts, 2 has due times and accept times, 4 has counts without a reservation
  * counts    = count (id length−1 requeues [dueAtMillis])…
  * keys      = count (digest(16) id expiresAtMillis)…
  * times     = count (id millis)…
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuxiliaryState {
     private static final int HAS_RESERVATION = 1;
     private static final int HAS_TIMES = 2;
+    private static final int HAS_COUNTS = 4;
 
     final KeyWindow keys;
     final RequeueCounts requeueCounts;
@@ -27,6 +28,9 @@ public final class AuxiliaryState {
 
     @Nullable
     Reservation reservation;
+
+    /** Whether a leader has logged requeue states without a reservation, which older releases never do. */
+    boolean hasUnreservedCounts;
 
     public AuxiliaryState() {
         this(null, new RequeueCounts(), new KeyWindow(), new AcceptTimes());
@@ -40,26 +44,33 @@ public final class AuxiliaryState {
         this.acceptTimes = acceptTimes;
     }
 
-    /**
-     * Whether there is nothing to store, so that the formats of older releases can be used. Without a reservation, the
-     * requeue counts are local to the leader.
-     */
+    /** Whether the requeue states are replicated. If not, they are local to the leader. */
+    private boolean hasCounts() {
+        return reservation != null || (hasUnreservedCounts && !requeueCounts.isEmpty());
+    }
+
+    /** Whether there is nothing to store, so that the formats of older releases can be used. */
     public boolean isEmpty() {
-        return reservation == null && keys.size() == 0 && acceptTimes.isEmpty();
+        return !hasCounts() && keys.size() == 0 && acceptTimes.isEmpty();
     }
 
     public AuxiliaryState copy() {
-        RequeueCounts counts = reservation == null ? new RequeueCounts() : requeueCounts.copy();
-        return new AuxiliaryState(reservation, counts, keys.copy(), acceptTimes.copy());
+        RequeueCounts counts = hasCounts() ? requeueCounts.copy() : new RequeueCounts();
+        AuxiliaryState copy = new AuxiliaryState(reservation, counts, keys.copy(), acceptTimes.copy());
+        copy.hasUnreservedCounts = hasUnreservedCounts;
+        return copy;
     }
 
     public void write(RecordWriter out) {
-        boolean hasTimes = requeueCounts.hasDueTimes() || !acceptTimes.isEmpty();
-        out.putByte((reservation != null ? HAS_RESERVATION : 0) | (hasTimes ? HAS_TIMES : 0));
+        boolean hasTimes = (hasCounts() && requeueCounts.hasDueTimes()) || !acceptTimes.isEmpty();
+        int countsFlag = reservation != null ? HAS_RESERVATION : HAS_COUNTS;
+        out.putByte((hasCounts() ? countsFlag : 0) | (hasTimes ? HAS_TIMES : 0));
         if (reservation != null) {
             out.putVarint(reservation.epoch());
             out.putId(reservation.upTo());
             out.putVarint(reservation.sinceEpoch());
+        }
+        if (hasCounts()) {
             requeueCounts.write(out, hasTimes);
         }
         keys.write(out);
@@ -70,16 +81,18 @@ public final class AuxiliaryState {
 
     public static AuxiliaryState read(RecordReader in) {
         int flags = in.getByte();
-        if ((flags & ~(HAS_RESERVATION | HAS_TIMES)) != 0) {
+        if ((flags & ~(HAS_RESERVATION | HAS_TIMES | HAS_COUNTS)) != 0) {
             throw CodecException.unknown("unknown flags", flags);
         }
         boolean hasTimes = (flags & HAS_TIMES) != 0;
         Reservation reservation =
                 (flags & HAS_RESERVATION) != 0 ? new Reservation(in.getVarint(), in.getId(), in.getVarint()) : null;
-        return new AuxiliaryState(
+        AuxiliaryState state = new AuxiliaryState(
                 reservation,
-                reservation == null ? new RequeueCounts() : RequeueCounts.read(in, hasTimes),
+                (flags & (HAS_RESERVATION | HAS_COUNTS)) == 0 ? new RequeueCounts() : RequeueCounts.read(in, hasTimes),
                 KeyWindow.read(in),
                 hasTimes ? AcceptTimes.read(in) : new AcceptTimes());
+        state.hasUnreservedCounts = (flags & HAS_COUNTS) != 0;
+        return state;
     }
 }

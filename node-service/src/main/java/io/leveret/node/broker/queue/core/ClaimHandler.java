@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
@@ -32,8 +33,18 @@ final class ClaimHandler {
         this.isPlanned = deps.inheritance().isPlanned();
         IdRangeSet deliveredIds = deps.inheritance().deliveredIds();
         this.hasDeliveredMessages = deliveredIds == null ? live.count() > 0 : !deliveredIds.isEmpty();
-        this.deliveredCount =
-                deliveredIds == null ? 0 : live.filterPresent(deliveredIds).size();
+        this.deliveredCount = deliveredIds == null ? 0 : countWithoutDeadLetters(deliveredIds);
+    }
+
+    private long countWithoutDeadLetters(IdRangeSet ids) {
+        IdRangeSet present = live.filterPresent(ids);
+        long count = present.size();
+        for (int range = 0; range < present.rangeCount() && live.deadLetterCount() > 0; range++) {
+            for (long index = present.firstIndex(range); index <= present.lastIndex(range); index++) {
+                count -= live.isDeadLetter(new MessageId(present.epoch(range), index)) ? 1 : 0;
+            }
+        }
+        return count;
     }
 
     void configure(Claims newMode) {
@@ -48,9 +59,12 @@ final class ClaimHandler {
         return mode == Claims.ALWAYS || (mode == Claims.AFTER_MOVES && isPlanned);
     }
 
-    /** Starts to wait for claims if there can be any, and returns whether it does. */
-    boolean startWaiting() {
-        isWaiting = acceptsClaims() && (hasDeliveredMessages || consumers.isSingleActive());
+    /**
+     * Starts to wait for claims if there can be any, and returns whether it does. A queue that is too long also waits,
+     * because its consumers may have credit for the excess.
+     */
+    boolean startWaiting(boolean isTooLong) {
+        isWaiting = isTooLong || (acceptsClaims() && (hasDeliveredMessages || consumers.isSingleActive()));
         return isWaiting;
     }
 
@@ -64,7 +78,9 @@ final class ClaimHandler {
 
     /** Returns about how many of the ready messages consumers will claim. */
     long expectedCount() {
-        return isWaiting ? Math.max(0, deliveredCount - (live.count() - live.readyCount())) : 0;
+        return isWaiting
+                ? Math.max(0, deliveredCount - (live.count() - live.readyCount() - live.deadLetterCount()))
+                : 0;
     }
 
     /** Gives a new subscription what it claims. */

@@ -29,6 +29,7 @@ final class DeliveryCounter {
     private final IdRangeSetBuilder changedIds = new IdRangeSetBuilder();
 
     private boolean isCounting;
+    private boolean isAlwaysReplicated;
     private boolean sendsAcquiredCount;
 
     DeliveryCounter(QueueState state, QueueLog log) {
@@ -54,13 +55,22 @@ final class DeliveryCounter {
         }
     }
 
+    /** Sets whether states are logged even without a reservation, and logs those that were only local so far. */
+    void setAlwaysReplicated(boolean isEnabled) {
+        isAlwaysReplicated = isEnabled;
+        if (isEnabled && state.reservation() == null && !state.auxiliary().hasUnreservedCounts) {
+            state.requeueCounts().forEach((epoch, index, requeues) -> changedIds.add(epoch, index));
+            flush();
+        }
+    }
+
     void flush() {
         if (changedIds.isEmpty()) {
             return;
         }
         IdRangeSet ids = state.live().filterPresent(changedIds.build());
-        // Without a reservation there may be a mirror of an older release, which could not decode the events.
-        if (state.reservation() != null) {
+        // Otherwise there may be a mirror of an older release, which could not decode the events.
+        if (isAlwaysReplicated || state.reservation() != null) {
             state.toRequeuedEvents(ids).forEach(log::append);
         }
     }

@@ -108,11 +108,6 @@ final class DeliveryGate {
         return false;
     }
 
-    /** Whether a consumer is waiting for the first ready message, which has not been admitted in this turn. */
-    boolean isBlocking() {
-        return wait != Wait.NONE;
-    }
-
     void onDelivered(long epoch, long index) {
         if (!highestDelivered.isAfter(epoch, index - 1)) {
             highestDelivered.moveTo(epoch, index);

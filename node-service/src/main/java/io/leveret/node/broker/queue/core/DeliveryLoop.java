@@ -32,7 +32,7 @@ final class DeliveryLoop {
     private final ReadySet readySet;
     private final ReadAhead readAhead;
     private final SettleBatch settleBatch;
-    private final DeadLetterForwarder deadLetters;
+    private final PendingDeadLetters deadLetters;
     private final MessageRemover remover;
     private final RetryScheduler retries;
     private final ConsumerRegistry consumers;
@@ -51,9 +51,6 @@ final class DeliveryLoop {
     private boolean isClosed;
     private MessageId lastPublished;
     private long lastTurnMillis;
-
-    /** A message being published to a full queue. It is refused unless immediate deliveries make room for it. */
-    private @Nullable Message incoming;
 
     DeliveryLoop(LeaderDependencies deps, LeaderComponents components) {
         executor = deps.executor();
@@ -101,11 +98,29 @@ final class DeliveryLoop {
         subscriptionsToFlush.add(subscription);
     }
 
-    /** Runs a turn now, instead of at the end of the batch, because deliveries may make room for the message. */
-    void makeRoomFor(Message message) {
-        incoming = message;
+    /** Returns whether a full queue can accept the message, because others expire or go to consumers. */
+    boolean makeRoomFor(Message message) {
         runTurn();
-        incoming = null;
+        long credit = consumerCredit() + claims.expectedCount();
+        boolean mayExpireMore = mayDeliver() && !isInTurn;
+        while (!remover.fits(message, credit)) {
+            if (!mayExpireMore) {
+                return false;
+            }
+            long countBefore = readySet.count();
+            remover.expire();
+            mayExpireMore = readySet.count() < countBefore;
+            if (mayExpireMore) {
+                scheduleTurn();
+            }
+        }
+        return true;
+    }
+
+    /** Returns how many messages the clients have asked for, but not more than one beyond the ready ones. */
+    private long consumerCredit() {
+        return pendingGets.size()
+                + (consumers.isPaused() ? 0 : consumers.scheduler().credit(readySet.count() + 1));
     }
 
     /** Returns about how many messages the consumers and pending gets could take now. */
@@ -132,20 +147,20 @@ final class DeliveryLoop {
     }
 
     private void serveGets() {
-        remover.expire(true);
+        remover.expire();
         for (PendingGet get = nextGet(); get != null; get = nextGet()) {
-            if (!mayGet(get.subscription()) || !readySet.hasFirst() || remover.isHeadExpired()) {
+            if (!mayGet(get.subscription()) || !readySet.hasFirst()) {
                 pendingGets.remove(get);
                 get.complete(-1);
                 continue;
             }
-            Message message = acquireFirst();
+            Message message = remover.isHeadExpired() ? null : acquireFirst();
             if (message == null) {
                 return;
             }
             pendingGets.remove(get);
             deliverFirst(get.subscription(), message);
-            remover.expire(true);
+            remover.expire();
             get.complete(readySet.count());
         }
     }
@@ -189,9 +204,12 @@ final class DeliveryLoop {
         gate.startTurn();
         if (mayDeliver()) {
             boolean hasMoreWork = retries.releaseDue();
-            hasMoreWork |= remover.expire(true);
+            hasMoreWork |= remover.expire();
             hasMoreWork |= deliver();
-            hasMoreWork |= removeUndelivered();
+            // Delivery stops at an expired message, so continue with the messages behind it.
+            hasMoreWork |= readySet.hasFirst() && remover.isHeadExpired();
+            hasMoreWork |= removeUndelivered(hasMoreWork);
+            deadLetters.sendWaiting();
             gate.endTurn();
             // Never reset the flag here: a subscriber may have set it during the deliveries above.
             if (hasMoreWork) {
@@ -220,20 +238,31 @@ final class DeliveryLoop {
         return isServing && !claims.isWaiting();
     }
 
-    /** Expires and drops the messages that no consumer could take. Returns true if another turn is needed. */
-    private boolean removeUndelivered() {
-        if (gate.isBlocking() && readySet.hasFirst()) {
-            // A consumer will take the first message, so its delivery attempt is not over.
-            remover.endTurn(readySet.first().epoch, readySet.first().index - 1);
-            return false;
+    /**
+     * Expires and drops the messages for which no consumer has credit. While the broker itself delays deliveries, it is
+     * not yet known which those are. Returns true if another turn is needed.
+     */
+    private boolean removeUndelivered(boolean isTurnIncomplete) {
+        long credit = readySet.queuedCount() == 0 ? 0 : consumerCredit();
+        boolean hasMoreWork = false;
+        if (credit > 0 && (isTurnIncomplete || (readySet.count() > 0 && isDeliveryDelayed()))) {
+            credit = Long.MAX_VALUE;
+        } else {
+            hasMoreWork = remover.expire(credit) || remover.dropHead(credit);
         }
-        long readyBeforeExpiry = readySet.count();
-        boolean hasMoreWork = remover.expire(false);
-        // Delivery stops at an expired message, so continue with the messages behind it.
-        hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
-        hasMoreWork |= remover.dropHead();
-        remover.endTurn(lastPublished.epoch(), lastPublished.index());
+        if (credit == 0 || !readySet.hasFirst()) {
+            remover.markAttempted(lastPublished.epoch(), lastPublished.index());
+        } else if (readySet.first().priority == 0) {
+            remover.markAttempted(readySet.first().epoch, readySet.first().index - 1);
+        }
+        remover.scheduleExpiry(credit);
         return hasMoreWork;
+    }
+
+    /** Whether a client is ready for a message that waits for a commit, the disk, memory or a window. */
+    private boolean isDeliveryDelayed() {
+        return nextGet() != null
+                || (!consumers.isPaused() && consumers.scheduler().hasReadyClient());
     }
 
     /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
@@ -255,7 +284,7 @@ final class DeliveryLoop {
         DeliveryScheduler scheduler = consumers.scheduler();
         if (isClosed || consumers.isPaused() || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
-        } else if (remover.isHeadExpired() || deadLetters.shouldPauseDeliveries()) {
+        } else if (remover.isHeadExpired()) {
             return false;
         }
         Message message = acquireFirst();
@@ -277,14 +306,9 @@ final class DeliveryLoop {
             return null;
         }
         Message resident = readySet.message();
-        return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
+        return resident != null && !ReadAhead.needsReservation(resident)
                 ? resident
                 : readAhead.acquire(readySet.first());
-    }
-
-    /** Whether the head message cannot wait for memory, because it would be dropped or a publish refused. */
-    private boolean mustDeliverHeadNow() {
-        return remover.isHeadAboutToBeRemoved() || (incoming != null && !remover.fits(incoming));
     }
 
     private void deliverFirst(SubscriptionState subscription, Message message) {

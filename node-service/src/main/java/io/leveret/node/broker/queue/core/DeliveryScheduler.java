@@ -2,7 +2,10 @@ package io.leveret.node.broker.queue.core;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryScheduler {
     /** The groups of consumers, highest priority first. There are few, so a list is fast enough. */
     private final List<PriorityGroup> groups = new ArrayList<>();
+
+    /** The consumers that had credit when they left the rotation, because a window, link or socket was full. */
+    private final Set<SubscriptionState> backPressured = new LinkedHashSet<>();
 
     private static final class PriorityGroup {
         final int priority;
@@ -38,6 +44,7 @@ final class DeliveryScheduler {
     void remove(SubscriptionState subscription) {
         PriorityGroup group = getOrCreateGroup(subscription.priority());
         group.memberCount--;
+        backPressured.remove(subscription);
         if (subscription.isInRotation) {
             group.rotation.remove(subscription);
             subscription.isInRotation = false;
@@ -52,6 +59,8 @@ final class DeliveryScheduler {
         if (!subscription.isInRotation && subscription.canTake()) {
             subscription.isInRotation = true;
             getOrCreateGroup(subscription.priority()).rotation.addLast(subscription);
+        } else if (!subscription.isInRotation) {
+            trackIfBackPressured(subscription);
         }
     }
 
@@ -66,6 +75,7 @@ final class DeliveryScheduler {
                 }
                 rotation.removeFirst();
                 first.isInRotation = false;
+                trackIfBackPressured(first);
                 first = rotation.peekFirst();
             }
         }
@@ -84,6 +94,37 @@ final class DeliveryScheduler {
             }
         }
         return capacity;
+    }
+
+    private void trackIfBackPressured(SubscriptionState subscription) {
+        if (subscription.credit() > 0) {
+            backPressured.add(subscription);
+        }
+    }
+
+    /** Returns the sum of the consumers' {@linkplain SubscriptionState#credit credit}, up to the given limit. */
+    long credit(long limit) {
+        long credit = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            for (Iterator<SubscriptionState> it = groups.get(i).rotation.iterator(); it.hasNext() && credit < limit; ) {
+                credit += it.next().credit();
+            }
+        }
+        for (Iterator<SubscriptionState> it = backPressured.iterator(); it.hasNext() && credit < limit; ) {
+            SubscriptionState subscription = it.next();
+            int own = subscription.isInRotation ? 0 : subscription.credit();
+            if (own == 0) {
+                it.remove();
+            }
+            credit += own;
+        }
+        return Math.min(credit, limit);
+    }
+
+    /** Whether any consumer has credit, and reads its socket. */
+    boolean hasReadyClient() {
+        return hasNext()
+                || backPressured.stream().anyMatch(consumer -> consumer.credit() > 0 && consumer.isClientReading());
     }
 
     /** Removes the next consumer from the rotation. Returns null if no consumer can take a delivery. */

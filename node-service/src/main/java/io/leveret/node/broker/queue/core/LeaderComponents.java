@@ -12,7 +12,7 @@ final class LeaderComponents {
     final ReadAhead readAhead;
     final SettleBatch settleBatch;
     final DeliveryCounter deliveryCounter;
-    final DeadLetterForwarder deadLetters;
+    final PendingDeadLetters deadLetters;
     final MessageRemover remover;
     final RetryScheduler retries;
     final ConsumerRegistry consumers;
@@ -31,14 +31,15 @@ final class LeaderComponents {
         readAhead = new ReadAhead(executor, deps.limits(), live, deps.reader(), deps.memory(), scheduleTurn);
         settleBatch = new SettleBatch(deps.log());
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
-        deadLetters = new DeadLetterForwarder(deps, settleBatch, scheduleTurn);
-        remover = new MessageRemover(deps, readySet, settleBatch, deadLetters, settings, scheduleTurn);
+        deadLetters = new PendingDeadLetters(deps, readySet, settleBatch, deliveryCounter, settings, scheduleTurn);
+        deadLetters.resumeAll();
+        remover = new MessageRemover(deps, readySet, deadLetters, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
-        retries = new RetryScheduler(deps, readySet, remover, deliveryCounter, scheduleTurn);
+        retries = new RetryScheduler(deps, readySet, deadLetters, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry(settings.isSingleActive());
         expiry = new QueueExpiry(executor, deps.clock(), this::isUnused, deps.deletionListener()::onExpired);
         flow = new FlowObserver(deps, consumers, counters);
-        settlements = new SettlementHandler(retries, settleBatch, remover, deliveryCounter, counters, flow);
+        settlements = new SettlementHandler(retries, settleBatch, deadLetters, deliveryCounter, counters, flow);
         claims = new ClaimHandler(deps, readySet, consumers, settlements);
         gate = new DeliveryGate(deps, readySet, demand);
         configure(settings);
@@ -50,6 +51,7 @@ final class LeaderComponents {
 
     void configure(QueueSettings settings) {
         remover.configure(settings);
+        deadLetters.configure(settings);
         deliveryCounter.configure(settings);
         retries.configure(settings);
         settlements.configure(settings);

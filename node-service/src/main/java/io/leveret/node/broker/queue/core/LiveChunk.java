@@ -200,7 +200,9 @@ final class LiveChunk {
     void clearFlag(int slot, int flag) {
         copyIfShared();
         flags[slot] = (byte) (flags[slot] & ~flag);
-        earliestDeadline = Math.min(earliestDeadline, deadline(slot));
+        if (isReady(slot)) {
+            earliestDeadline = Math.min(earliestDeadline, deadline(slot));
+        }
     }
 
     long position(int slot) {

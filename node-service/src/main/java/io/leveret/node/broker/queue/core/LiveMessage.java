@@ -28,7 +28,7 @@ public record LiveMessage(
 
     static final int LONG_HEADER_BYTES = 1024;
     /** Estimated memory use of a typical message, excluding its body and any unusually large properties. */
-    static final int OVERHEAD_BYTES = 256;
+    public static final int OVERHEAD_BYTES = 256;
     /** Position of a message that is not in the journal yet, and whose body must therefore stay in memory. */
     public static final long NO_POSITION = 0;
     /** Deadline of a message that does not expire. */
@@ -48,6 +48,9 @@ public record LiveMessage(
     static final int REMOVED = 1 << 5;
     /** Set together with {@link #UNACKED} while the message waits for a retry, which no consumer holds. */
     static final int RETRYING = 1 << 6;
+
+    /** Set together with {@link #UNACKED} while the message waits for its dead-letter targets. */
+    static final int DEAD_LETTER = 1 << 7;
 
     /** The flags that are preserved when a message is copied out of {@link LiveMessages}. */
     static final int PRESERVED_FLAGS = PERSISTENT | REDELIVERED | HAS_ORIGIN;

@@ -33,6 +33,7 @@ public final class LiveMessages {
     private long readyBytes;
     private long retryingCount;
     private long retryingBytes;
+    private long deadLetterCount;
     private long persistentCount;
     private long persistentBytes;
     private final PriorityCounts readyByPriority = new PriorityCounts();
@@ -110,6 +111,7 @@ public final class LiveMessages {
             readyBytes -= entry.bodyBytes();
             readyByPriority.remove(entry.priority());
         }
+        setDeadLetter(chunk, slot, false);
         endRetrying(chunk, slot);
         Message message = entry.message();
         if (message != null) {
@@ -444,6 +446,33 @@ public final class LiveMessages {
         return true;
     }
 
+    boolean isDeadLetter(MessageId id) {
+        return deadLetterCount > 0 && hasFlag(id.epoch(), id.index(), LiveMessage.DEAD_LETTER);
+    }
+
+    long deadLetterCount() {
+        return deadLetterCount;
+    }
+
+    /** Sets whether an unacked message is a pending dead letter. Returns false if it is absent or unchanged. */
+    boolean setDeadLetter(long epoch, long index, boolean isDeadLetter) {
+        long location = chunks.locate(epoch, index);
+        return location != ChunkList.NOT_FOUND
+                && setDeadLetter(chunks.chunk(location), ChunkList.slot(location), isDeadLetter);
+    }
+
+    private boolean setDeadLetter(LiveChunk chunk, int slot, boolean isDeadLetter) {
+        if (chunk.hasFlag(slot, LiveMessage.DEAD_LETTER) == isDeadLetter) {
+            return false;
+        } else if (isDeadLetter) {
+            chunk.setFlag(slot, LiveMessage.DEAD_LETTER);
+        } else {
+            chunk.clearFlag(slot, LiveMessage.DEAD_LETTER);
+        }
+        deadLetterCount += isDeadLetter ? 1 : -1;
+        return true;
+    }
+
     /** Returns the highest priority of any ready message, or 0 if there is none. */
     int topPriority() {
         return readyByPriority.highestPriority();
@@ -466,6 +495,7 @@ public final class LiveMessages {
         if (chunk.isReady(slot)) {
             return NOT_UNACKED;
         }
+        setDeadLetter(chunk, slot, false);
         endRetrying(chunk, slot);
         chunk.clearFlag(slot, LiveMessage.UNACKED);
         if (isRedelivered) {

@@ -16,33 +16,32 @@ import java.util.List;
  * leader; mirrors receive the Settled event.
  *
  * <p>A newly published message does not expire before the leader has tried to deliver it, so a message with a TTL of 0
- * can still be delivered.
+ * can still be delivered. Methods with a {@code credit} treat that many ready messages as already delivered.
  */
 final class MessageRemover {
     private final NodeClock clock;
     private final BatchLimits limits;
-    private final QueueState state;
+
     private final ReadySet readySet;
-    private final SettleBatch settleBatch;
-    private final DeadLetterForwarder deadLetters;
+
+    private final PendingDeadLetters deadLetters;
     private final WakeupTimer timer;
-    /** The id of the newest message when the previous turn of the delivery loop ended. */
-    private final MessageCursor previousTurnEnd = new MessageCursor();
+    /** The messages up to this id have had a delivery attempt. */
+    private final MessageCursor lastAttempted = new MessageCursor();
 
     private QueueSettings settings;
 
     MessageRemover(
             LeaderDependencies deps,
             ReadySet readySet,
-            SettleBatch settleBatch,
-            DeadLetterForwarder deadLetters,
+            PendingDeadLetters deadLetters,
             QueueSettings settings,
             Runnable scheduleTurn) {
         this.clock = deps.clock();
         this.limits = deps.limits();
-        this.state = deps.state();
+
         this.readySet = readySet;
-        this.settleBatch = settleBatch;
+
         this.deadLetters = deadLetters;
         this.settings = settings;
         this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
@@ -103,38 +102,18 @@ final class MessageRemover {
         return (flags & (1 << (15 - property.ordinal()))) != 0;
     }
 
-    /** Removes an unacked message, or sends it to the dead-letter exchange first. */
-    void removeOrDeadLetter(long epoch, long index, QueueEvent.Reason reason) {
-        if (settings.hasDeadLetterExchange()) {
-            deadLetters.add(epoch, index, reason, attempts(epoch, index, reason));
-        } else {
-            settleBatch.add(epoch, index, reason);
-            deadLetters.onDropped(reason);
-        }
-    }
-
-    /** Returns the number of deliveries: each ended in a requeue, except one that ended in a rejection. */
-    private long attempts(long epoch, long index, QueueEvent.Reason reason) {
-        return settings.retry() == null
-                ? 0
-                : state.requeueCounts().get(epoch, index).count() + (reason == QueueEvent.Reason.REJECTED ? 1 : 0);
-    }
-
     /**
-     * Removes expired messages from the head or, in a delay queue, from anywhere. If {@code isBeforeDelivery}, keeps
-     * new messages that have had no delivery attempt. Returns true if it stopped at the limit per turn.
+     * Removes expired messages from the head or, in a delay queue, from anywhere. Keeps new messages that have had no
+     * delivery attempt. Returns true if it stopped at the limit per turn.
      */
-    boolean expire(boolean isBeforeDelivery) {
-        if (settings.isDelayQueue()) {
-            return !deadLetters.isFull() && expireDue() == limits.removalsPerTurn();
-        }
+    boolean expire() {
+        return settings.isDelayQueue() ? expireDue() == limits.removalsPerTurn() : expire(Long.MAX_VALUE);
+    }
+
+    /** Also removes new messages from the head, unless consumers have credit for them. */
+    boolean expire(long credit) {
         int remaining = limits.removalsPerTurn();
-        while (remaining > 0
-                && !deadLetters.isFull()
-                && readySet.hasFirst()
-                && readySet.deadline() != LiveMessage.NEVER
-                && readySet.deadline() <= clock.currentTimeMillis()
-                && !(isBeforeDelivery && previousTurnEnd.isBefore(readySet.first()))) {
+        while (remaining > 0 && !settings.isDelayQueue() && readySet.hasFirst() && isHeadExpired(credit)) {
             removeHead(QueueEvent.Reason.EXPIRED);
             remaining--;
         }
@@ -142,45 +121,53 @@ final class MessageRemover {
     }
 
     private int expireDue() {
-        List<MessageId> due = readySet.deadlineScanner().takeDue(clock.currentTimeMillis(), limits.removalsPerTurn());
-        due.forEach(id -> removeOrDeadLetter(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED));
+        List<MessageId> due = readySet.deadlineScanner().findDue(clock.currentTimeMillis(), limits.removalsPerTurn());
+        for (MessageId id : due) {
+            readySet.take(id.epoch(), id.index());
+            deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED);
+        }
         return due.size();
     }
 
-    /** Whether the head message has expired but is waiting to be dead-lettered. It must not be delivered. */
+    /** Whether the head message has expired, and only waits for its removal. It must not be delivered. */
     boolean isHeadExpired() {
+        return isHeadExpired(Long.MAX_VALUE);
+    }
+
+    private boolean isHeadExpired(long credit) {
         return readySet.deadline() != LiveMessage.NEVER
                 && readySet.deadline() <= clock.currentTimeMillis()
-                && !previousTurnEnd.isBefore(readySet.first());
+                && mayExpireHead(credit);
     }
 
-    /** Whether the head message will expire or be dropped unless it is delivered right now. */
-    boolean isHeadAboutToBeRemoved() {
-        return readySet.deadline() <= clock.currentTimeMillis() || (mayDropHead() && isTooLong());
+    private boolean mayExpireHead(long credit) {
+        return readySet.count() > credit || !lastAttempted.isBefore(readySet.first());
     }
 
-    private boolean isTooLong() {
-        return !settings.allows(readySet.queuedCount(), readySet.queuedBytes());
+    boolean isTooLong(long credit) {
+        return !isWithinLimits(0, 0, credit);
     }
 
-    /** Whether one more message would be within the length limits. */
-    boolean fits(Message message) {
-        return settings.allows(readySet.queuedCount() + 1, readySet.queuedBytes() + message.body().length);
+    /** Whether one more message would be within the length limits, or go straight to a consumer. */
+    boolean fits(Message message, long credit) {
+        return isWithinLimits(1, message.body().length, credit) || (credit > readySet.count() && !isTooLong(credit));
     }
 
-    /** Whether overflow may drop the head message. Not while the at-least-once dead-letter backlog is full. */
-    boolean mayDropHead() {
-        return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && !(settings.isAtLeastOnce() && deadLetters.isFull());
+    private boolean isWithinLimits(int extraCount, long extraBytes, long credit) {
+        long count = readySet.queuedCount() + extraCount - Math.min(credit, readySet.count());
+        long bytes = readySet.queuedBytes() + extraBytes;
+        return settings.allows(count, bytes)
+                || (credit > 0
+                        && settings.allows(count, 0)
+                        && settings.allows(count, bytes - readySet.bytesOfFirst(credit)));
     }
 
     /** Drops head messages while the queue is too long. Returns true if it stopped at the removal limit. */
-    boolean dropHead() {
+    boolean dropHead(long credit) {
         int remaining = limits.removalsPerTurn();
         while (remaining > 0
                 && settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && isTooLong()
-                && !deadLetters.isFull()
+                && isTooLong(credit)
                 && dropOldest()) {
             remaining--;
         }
@@ -191,7 +178,7 @@ final class MessageRemover {
     private boolean dropOldest() {
         MessageId retrying = readySet.takeRetryingBeforeFirst();
         if (retrying != null) {
-            removeOrDeadLetter(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
+            deadLetters.add(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
         } else if (readySet.hasFirst()) {
             removeHead(QueueEvent.Reason.OVERFLOW);
         } else {
@@ -204,31 +191,23 @@ final class MessageRemover {
         long epoch = readySet.first().epoch;
         long index = readySet.first().index;
         readySet.takeFirst();
-        removeOrDeadLetter(epoch, index, reason);
+        deadLetters.add(epoch, index, reason);
     }
 
     /** Lets the messages up to this id expire before a delivery. */
     void markAttempted(long epoch, long index) {
-        if (!previousTurnEnd.isAfter(epoch, index)) {
-            previousTurnEnd.moveTo(epoch, index);
+        if (!lastAttempted.isAfter(epoch, index)) {
+            lastAttempted.moveTo(epoch, index);
         }
     }
 
-    /** Sends dead letters and schedules the expiry timer. Messages up to this id have had a delivery attempt. */
-    void endTurn(long lastEpoch, long lastIndex) {
-        markAttempted(lastEpoch, lastIndex);
-        deadLetters.sendWaiting();
-        timer.scheduleAt(nextDeadline());
-    }
-
-    private long nextDeadline() {
+    /** Schedules the next expiry. A message that is kept for a consumer needs none: a change of credit starts a turn. */
+    void scheduleExpiry(long credit) {
         if (settings.isDelayQueue()) {
-            // No timer is needed while the dead-letter backlog is full: the next commit triggers a check.
-            return deadLetters.isFull()
-                    ? LiveMessage.NEVER
-                    : readySet.deadlineScanner().earliestDeadline();
+            timer.scheduleAt(readySet.deadlineScanner().earliestDeadline(clock.currentTimeMillis()));
+        } else if (readySet.hasFirst() && mayExpireHead(credit)) {
+            timer.scheduleAt(readySet.deadline());
         }
-        return readySet.hasFirst() ? readySet.deadline() : LiveMessage.NEVER;
     }
 
     void close() {

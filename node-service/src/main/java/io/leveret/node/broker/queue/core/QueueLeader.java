@@ -45,7 +45,7 @@ public final class QueueLeader {
     private final LeaderComponents components;
     private final ReadySet readySet;
     private final SettleBatch settleBatch;
-    private final DeadLetterForwarder deadLetters;
+    private final PendingDeadLetters deadLetters;
     private final MessageRemover remover;
     private final QueueExpiry expiry;
     private final ConsumerRegistry consumers;
@@ -125,6 +125,11 @@ public final class QueueLeader {
         }
     }
 
+    /** Sets whether pending dead letters are replicated without a reservation. May append events. */
+    public void setReplicatingDeadLetters(boolean isEnabled) {
+        components.deliveryCounter.setAlwaysReplicated(isEnabled);
+    }
+
     /** Sets whether publishes carry an {@link AcceptTime}, which replicas of older releases cannot decode. */
     public void setRecordingAge(boolean isEnabled) {
         acceptTimes.setEnabled(isEnabled);
@@ -159,21 +164,28 @@ public final class QueueLeader {
      */
     public @Nullable MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         executor.assertInExecutor();
-        if (!remover.mayDropHead() && !tryMakeRoomFor(message)) {
-            if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && settings.hasDeadLetterExchange()) {
-                deadLetters.sendRefusedPublish(message);
-            }
-            return null;
+        if (!settings.mayRefusePublishes() || remover.fits(message, 0) || loop.makeRoomFor(message)) {
+            return append(message, publishId, floor, isResent, remover.computeDeadline(message));
         }
-        return append(message, publishId, floor, isResent, remover.computeDeadline(message));
+        return settings.deadLettersRefused() ? deadLetterRefused(message, publishId, isResent) : null;
     }
 
     /**
-     * Returns true if publishers should wait, because refused publishes are dead-lettered faster than the target queues
-     * accept them. The most recently passed {@code onEnd} runs when the wait ends, within a few seconds.
+     * Stores a refused publish as a pending dead letter. Another queue's dead letter is confirmed, because each retry
+     * by that queue would create a further copy.
      */
-    public boolean throttlePublishes(Runnable onEnd) {
-        return deadLetters.throttlePublishes(onEnd);
+    private @Nullable MessageId deadLetterRefused(Message message, @Nullable PublishId publishId, boolean isResent) {
+        PublishId origin = publishId != null && publishId.node() == PublishId.DEAD_LETTER_NODE ? publishId : null;
+        MessageId id = log.append(new QueueEvent.Published(message.withPublishId(origin), origin, 0, isResent));
+        readySet.take(id.epoch(), id.index());
+        deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
+        scheduleTurn();
+        return origin == null ? null : id;
+    }
+
+    /** Whether a refused publish takes memory, as a dead letter. */
+    public boolean storesRefusedPublishes() {
+        return settings.deadLettersRefused();
     }
 
     /** Appends a message that an operator restores, even if the queue is full, and marks it as redelivered. */
@@ -219,21 +231,11 @@ public final class QueueLeader {
         return id;
     }
 
-    private boolean tryMakeRoomFor(Message message) {
-        if (remover.fits(message)) {
-            return true;
-        }
-        loop.makeRoomFor(message);
-        // Messages do not count if consumers will take them after their commit, or are about to claim them.
-        long taken = gate.isBlocking() ? demandCount() : claims.expectedCount();
-        long excess = live.retryingCount() + Math.max(0, readySet.count() + 1 - taken);
-        return excess == 0 || settings.allows(excess, readySet.queuedBytes() + message.body().length);
-    }
-
     /** Called when an older message was recovered from another replica, to make it available for delivery. */
     public void onMerged(MessageId id) {
         executor.assertInExecutor();
         readySet.onMerged(id);
+        deadLetters.resume(id);
         keys.addKeyOf(id);
         scheduleTurn();
     }
@@ -303,7 +305,8 @@ public final class QueueLeader {
                 Math.max(0, components.deliveryCounter.count(id.epoch(), id.index())),
                 dueAtMillis,
                 readySet.isRedelivered(message),
-                state.acceptedAtMillis(id));
+                state.acceptedAtMillis(id),
+                live.isDeadLetter(id));
     }
 
     /** Whether {@link #take} may be called: the leader is serving, and does not wait for claims. */
@@ -313,12 +316,12 @@ public final class QueueLeader {
 
     /**
      * Marks a message as unacked without delivering it, even during a pause. The caller must {@link #settle} it or
-     * {@link #giveBack give it back}. Returns false if it is absent or already unacked.
+     * {@link #giveBack give it back}. Returns false if it is absent, or held by a consumer, a move or a target.
      */
     public boolean take(MessageId id) {
         executor.assertInExecutor();
         scheduleTurn();
-        return !loop.isClosed() && readySet.take(id.epoch(), id.index());
+        return !loop.isClosed() && (readySet.take(id.epoch(), id.index()) || deadLetters.take(id));
     }
 
     /** Undoes {@link #take}, without counting a delivery. A retrying message keeps its due time. */
@@ -326,6 +329,7 @@ public final class QueueLeader {
         executor.assertInExecutor();
         if (!loop.isClosed()) {
             components.retries.requeue(id.epoch(), id.index(), false);
+            deadLetters.resume(id);
             scheduleTurn();
         }
     }
@@ -348,7 +352,7 @@ public final class QueueLeader {
      */
     public boolean beginClaimWait() {
         executor.assertInExecutor();
-        return claims.startWaiting();
+        return claims.startWaiting(remover.isTooLong(0));
     }
 
     public void endClaimWait() {
@@ -365,7 +369,7 @@ public final class QueueLeader {
 
     /** Whether a move would redeliver nothing, because each unacked message will be claimed. */
     public boolean isReadyToMove() {
-        return counts().unacked() == 0 || (deadLetters.count() == 0 && claims.isReadyToMove());
+        return !deadLetters.hasInFlight() && (counts().unacked() == deadLetters.count() || claims.isReadyToMove());
     }
 
     /**

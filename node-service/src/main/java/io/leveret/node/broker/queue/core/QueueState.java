@@ -73,11 +73,13 @@ public final class QueueState {
             auxiliary.keys.trim(0);
         } else if (event instanceof QueueEvent.Requeued requeued) {
             auxiliary.requeueCounts.set(requeued.ids(), requeued.state());
+            auxiliary.hasUnreservedCounts = auxiliary.reservation == null;
         } else if (event instanceof QueueEvent.Reserved reserved) {
             long sinceEpoch = Math.min(reserved.sinceEpoch(), id.epoch() + 1);
             auxiliary.reservation = new Reservation(id.epoch(), reserved.upTo(), sinceEpoch);
         } else if (event instanceof QueueEvent.Unreserved) {
             auxiliary.reservation = null;
+            auxiliary.hasUnreservedCounts = false;
         } else if (event instanceof QueueEvent.KeyAdded added) {
             auxiliary.keys.add(added.key(), added.messageId());
         } else if (event instanceof QueueEvent.KeysTrimmed trimmed) {

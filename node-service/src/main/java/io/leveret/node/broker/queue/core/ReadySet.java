@@ -203,6 +203,23 @@ final class ReadySet {
         return live.readyBytes();
     }
 
+    /** Returns the total body size of the next ready messages in delivery order. Takes linear time. */
+    long bytesOfFirst(long count) {
+        if (count >= count()) {
+            return bytes();
+        }
+        long bytes = 0;
+        long remaining = count;
+        MessageCursor next = new MessageCursor();
+        for (int priority = live.topPriority(); priority >= 0 && remaining > 0; priority--) {
+            for (next.moveTo(cursor(priority)); remaining > 0 && live.findReady(next); live.skip(next)) {
+                bytes += live.chunkAt(next).bodyBytes(next.slot);
+                remaining--;
+            }
+        }
+        return bytes;
+    }
+
     /** Returns the number of ready and retrying messages, to which the length limits apply. */
     long queuedCount() {
         return live.readyCount() + live.retryingCount();

@@ -119,7 +119,7 @@ public final class ResidentBodies {
         if (message == null || chunk.hasFlag(slot, LiveMessage.READ_BACK)) {
             return true;
         }
-        if (isRetaining) {
+        if (isRetaining && !chunk.hasFlag(slot, LiveMessage.DEAD_LETTER)) {
             retainedBytes += message.memoryBytes();
             isRetaining = retainedBytes <= maxBytes / 2;
             if (isRetaining) {

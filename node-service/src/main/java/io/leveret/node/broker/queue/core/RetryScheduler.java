@@ -26,7 +26,7 @@ final class RetryScheduler {
     private final QueueState state;
     private final LiveMessages live;
     private final ReadySet readySet;
-    private final MessageRemover remover;
+    private final PendingDeadLetters deadLetters;
     private final DeliveryCounter deliveryCounter;
     private final WakeupTimer timer;
     private final DueTimeHeap schedule = new DueTimeHeap();
@@ -41,7 +41,7 @@ final class RetryScheduler {
     RetryScheduler(
             LeaderDependencies deps,
             ReadySet readySet,
-            MessageRemover remover,
+            PendingDeadLetters deadLetters,
             DeliveryCounter deliveryCounter,
             Runnable scheduleTurn) {
         this.clock = deps.clock();
@@ -49,7 +49,7 @@ final class RetryScheduler {
         this.state = deps.state();
         this.live = state.live();
         this.readySet = readySet;
-        this.remover = remover;
+        this.deadLetters = deadLetters;
         this.deliveryCounter = deliveryCounter;
         this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
     }
@@ -77,7 +77,7 @@ final class RetryScheduler {
     /** Limits a due time that stems from other settings, or from another clock, to the maximum delay. */
     RequeueState limitDueTime(RequeueState requeues) {
         long latest = retry == null ? RequeueState.NOT_DELAYED : clock.currentTimeMillis() + retry.maxMillis();
-        return requeues.dueAtMillis() > Math.max(latest, RequeueState.EXHAUSTED)
+        return !requeues.isDeadLetter() && requeues.dueAtMillis() > latest
                 ? new RequeueState(requeues.count(), latest)
                 : requeues;
     }
@@ -147,7 +147,7 @@ final class RetryScheduler {
         if (dueAtMillis != RequeueState.EXHAUSTED) {
             readySet.requeue(epoch, index, true);
         } else if (readySet.take(epoch, index)) {
-            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+            deadLetters.add(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 final class SettlementHandler {
     private final RetryScheduler retries;
     private final SettleBatch settleBatch;
-    private final MessageRemover remover;
+    private final PendingDeadLetters deadLetters;
     private final DeliveryCounter deliveryCounter;
     private final QueueCounters counters;
     private final FlowObserver flow;
@@ -31,13 +31,13 @@ final class SettlementHandler {
     SettlementHandler(
             RetryScheduler retries,
             SettleBatch settleBatch,
-            MessageRemover remover,
+            PendingDeadLetters deadLetters,
             DeliveryCounter deliveryCounter,
             QueueCounters counters,
             FlowObserver flow) {
         this.retries = retries;
         this.settleBatch = settleBatch;
-        this.remover = remover;
+        this.deadLetters = deadLetters;
         this.deliveryCounter = deliveryCounter;
         this.counters = counters;
         this.flow = flow;
@@ -76,7 +76,7 @@ final class SettlementHandler {
             counters.acked++;
             settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
         } else {
-            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.REJECTED);
+            deadLetters.add(epoch, index, QueueEvent.Reason.REJECTED);
         }
     }
 
@@ -88,7 +88,7 @@ final class SettlementHandler {
         long count = deliveryCounter.count(epoch, index) + 1;
         if (count > deliveryLimit) {
             deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED));
-            remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+            deadLetters.add(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
         } else {
             deliveryCounter.set(epoch, index, new RequeueState(count, dueTime(count, settlement, purpose)));
             retries.requeue(epoch, index, true);
@@ -108,6 +108,9 @@ final class SettlementHandler {
 
     /** Gives a message a state that it had elsewhere, unless it has been requeued as often here. */
     void restore(MessageId id, RequeueState requeues) {
+        if (deadLetters.find(id) != null || deadLetters.restore(id, requeues)) {
+            return;
+        }
         long count = deliveryCounter.count(id.epoch(), id.index());
         if (count != QueueSettings.NOT_COUNTED && count < requeues.count()) {
             deliveryCounter.set(id.epoch(), id.index(), retries.limitDueTime(requeues));

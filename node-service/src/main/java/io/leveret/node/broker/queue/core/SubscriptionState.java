@@ -162,6 +162,25 @@ final class SubscriptionState implements LeaderSubscription {
         return canTake() ? Math.min(limit, maxUnsettled == 0 ? limit : maxUnsettled - unsettled.count()) : 0;
     }
 
+    /**
+     * Returns how many more messages the client's prefetch allows, regardless of the broker's windows and buffers. A
+     * client without a prefetch has unlimited credit as long as it keeps up with its socket.
+     */
+    int credit() {
+        // Without a channel prefetch, another node pauses its consumer only for a full socket.
+        boolean isWithheld = isPaused && (maxUnsettled > 0 || !subscriber.isRemote());
+        if (!isOpen || !isActive || options.isPassive() || isWithheld) {
+            return 0;
+        }
+        int prefetch = options.prefetch() == 0 || options.isNoAck() ? Integer.MAX_VALUE : options.prefetch();
+        int limit = maxUnsettled == 0 ? prefetch : Math.min(prefetch, maxUnsettled);
+        return limit == Integer.MAX_VALUE && !isClientReading() ? 0 : Math.max(0, limit - unsettled.count());
+    }
+
+    boolean isClientReading() {
+        return !isPaused && (subscriber.isRemote() || subscriber.isWritable());
+    }
+
     /** Whether the subscriber can take a delivery now. */
     boolean canTake() {
         return isOpen
@@ -291,6 +310,7 @@ final class SubscriptionState implements LeaderSubscription {
     public void pause() {
         queueExecutor.assertInExecutor();
         isPaused = true;
+        owner.onCapacityChanged(this);
     }
 
     @Override

@@ -320,6 +320,10 @@ public final class LeaderCore implements QueueLog {
         isDelayingTransients = delay;
     }
 
+    public boolean isDelayingTransients() {
+        return isDelayingTransients;
+    }
+
     public boolean isRefusingPublishes() {
         return isRefusingPublishes;
     }

@@ -57,7 +57,7 @@ record BackupMessage(
 
     BackupMessage withRequeues(RequeueState state) {
         Long retryAt = state.dueAtMillis() == RequeueState.NOT_DELAYED ? null : state.dueAtMillis();
-        return state.count() == 0
+        return state.equals(RequeueState.NONE)
                 ? this
                 : new BackupMessage(exchange, key, properties, body, due, part, state.count(), retryAt);
     }

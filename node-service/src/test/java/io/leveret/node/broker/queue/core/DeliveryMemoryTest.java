@@ -86,12 +86,15 @@ class DeliveryMemoryTest {
     }
 
     @Test
-    void aMessageWithoutTimeToLiveDoesNotWaitForMemory() {
+    void aMessageWithoutTimeToLiveDoesNotExpireWhileItWaitsForMemory() {
         LeaderFixture queue = resident(0, 0);
         queue.configure(Map.of("x-message-ttl", 0));
         Client client = queue.consume(0);
         memory.addBacklog(POOL_BYTES);
         queue.publish("x".repeat(2 * MIB));
+        advanceMillis(10);
+        memory.addBacklog(-POOL_BYTES);
+        advanceMillis(10);
         assertThat(client.got).hasSize(1);
     }
 
@@ -177,8 +180,9 @@ class DeliveryMemoryTest {
         Client client = queue.consume(0);
         memory.addBacklog(POOL_BYTES);
         queue.publish("x".repeat(MIB), "y".repeat(MIB));
-        assertThat(client.got).hasSize(1);
-        assertThat(queue.leader.readyCount()).isEqualTo(1);
+        memory.addBacklog(-POOL_BYTES);
+        advanceMillis(10);
+        assertThat(client.got).hasSize(2);
     }
 
     @Test
@@ -194,64 +198,6 @@ class DeliveryMemoryTest {
         other.close();
         memory.addBacklog(1);
         assertThat(resumed).hasSize(1);
-    }
-
-    private LeaderFixture refusingUntilThrottled(Runnable onEnd) {
-        LeaderFixture queue = resident(0, 0);
-        queue.configure(Map.of("x-max-length", 0, "x-overflow", "reject-publish-dlx", "x-dead-letter-exchange", "dlx"));
-        int published = 0;
-        while (published < 10 && !queue.leader.throttlePublishes(onEnd)) {
-            queue.publish("x".repeat(MIB));
-            published++;
-        }
-        assertThat(published).isLessThan(10);
-        assertThat(queue.targets).hasSize(published);
-        return queue;
-    }
-
-    @Test
-    void refusedPublishesAreThrottledUntilTheirDeadLettersAreCommitted() {
-        List<String> resumed = new ArrayList<>();
-        LeaderFixture queue = refusingUntilThrottled(() -> resumed.add("publishes"));
-        queue.targets.forEach(queue::inside);
-        assertThat(resumed).hasSize(1);
-        assertThat(pool.bytes()).isZero();
-    }
-
-    @Test
-    void anUnavailableTargetNeitherBlocksRefusedPublishesNorExhaustsMemory() {
-        List<String> resumed = new ArrayList<>();
-        LeaderFixture queue = refusingUntilThrottled(() -> resumed.add("publishes"));
-        advanceMillis(5000);
-        assertThat(resumed).hasSize(1);
-        for (int i = 0; i < 20; i++) {
-            queue.publish("x".repeat(MIB));
-        }
-        assertThat(queue.leader.throttlePublishes(() -> {})).isFalse();
-        assertThat(pool.bytes()).isLessThan(POOL_BYTES);
-    }
-
-    @Test
-    void aStuckDeadLetterDoesNotBlockThoseOfOtherQueues() {
-        LeaderFixture stuck = onDisk(3, 2 * MIB);
-        LeaderFixture healthy = onDisk(1, 2 * MIB);
-        queues.forEach(each -> each.configure(Map.of("x-max-length", 0, "x-dead-letter-exchange", "dlx")));
-        advanceMillis(10);
-        assertThat(healthy.targets).isEmpty();
-
-        advanceMillis(2100);
-        assertThat(healthy.targets).hasSize(1);
-        healthy.inside(healthy.targets.remove());
-        stuck.publish("next");
-        advanceMillis(2000);
-        assertThat(stuck.targets).hasSize(1);
-
-        while (!stuck.targets.isEmpty()) {
-            stuck.inside(stuck.targets.remove());
-            advanceMillis(10);
-        }
-        assertThat(stuck.deadLetters).hasSize(4);
-        assertThat(pool.bytes()).isZero();
     }
 
     @ParameterizedTest

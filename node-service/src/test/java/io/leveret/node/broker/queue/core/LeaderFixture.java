@@ -1,7 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.deadletter.ManualForwarder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
@@ -43,6 +43,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     final DeliveryMemory memory;
     final MemoryBudget budget;
     final ResidentBodies bodies;
+    DeadLetterSink sink = this::openForwarder;
     QueueLeader leader;
     long epoch = 1;
     long index;
@@ -87,20 +88,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         MessageId last = new MessageId(epoch, index);
         epoch++;
         index = 0;
-        DeadLetterSink sink = new DeadLetterSink() {
-            @Override
-            public void deadLetter(
-                    @Nullable MessageId id, Message message, QueueEvent.Reason why, long attempts, Runnable committed) {
-                deadLetters.add((id == null ? "-" : id) + ":" + text(message) + " " + why
-                        + (attempts == 0 ? "" : " after " + attempts));
-                targets.add(committed);
-            }
 
-            @Override
-            public void onSettled(IdRangeSet deadLetters, MessageId floor) {
-                settledDeadLetters.add(deadLetters + " floor " + floor);
-            }
-        };
         leader = new QueueLeader(
                 new LeaderDependencies(
                         loop,
@@ -110,7 +98,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
                         this,
                         this,
                         memory,
-                        sink,
+                        store -> sink.open(store),
                         keyMemory,
                         Inheritance.unknown(last),
                         this),
@@ -219,6 +207,17 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
 
     static SubscriptionOptions passive(boolean isNoAck) {
         return new SubscriptionOptions("id", "", isNoAck, false, 0, true, Map.of());
+    }
+
+    private DeadLetterForwarder openForwarder(DeadLetterStore store) {
+        ManualForwarder forwarder = new ManualForwarder(loop, store, (id, message, confirm) -> {
+            long attempts = store.attempts(id);
+            deadLetters.add(
+                    id + ":" + text(message) + " " + store.reason(id) + (attempts == 0 ? "" : " after " + attempts));
+            targets.add(confirm);
+        });
+        forwarder.onSettled = (ids, floor) -> settledDeadLetters.add(ids + " floor " + floor);
+        return forwarder;
     }
 
     /** A consumer that records its deliveries as "number:text", with "!" if redelivered. */

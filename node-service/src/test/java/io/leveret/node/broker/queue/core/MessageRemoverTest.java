@@ -157,6 +157,24 @@ class MessageRemoverTest {
     }
 
     @Test
+    void overdueDelayedMessagesLeaveInOrderAcrossTurns() {
+        queue.configure(DelayQueue.of(
+                new ExchangeDefinition(ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of())));
+        queue.inside(queue.leader::stopServing);
+        for (int delay = 3_000; delay > 0; delay--) {
+            publish(delayed(String.valueOf(delay), delay));
+        }
+        queue.loop.advanceMillis(4_000);
+        queue.inside(queue.leader::startServing);
+        while (!queue.targets.isEmpty()) {
+            queue.inside(queue.targets.remove());
+        }
+        assertThat(queue.deadLetters.stream().map(letter -> Integer.valueOf(letter.split("[: ]")[1])))
+                .hasSize(3_000)
+                .isSorted();
+    }
+
+    @Test
     void unackedMessagesDoNotExpire() {
         Client client = queue.consume(1);
         publish(expiring("a", "10"));
@@ -198,40 +216,6 @@ class MessageRemoverTest {
             }
         });
         assertThat(queue.state.live().count()).isZero();
-    }
-
-    @Test
-    void deadLettersAreReadFromDiskInBoundedNumbers() {
-        queue.configure(Map.of("x-dead-letter-exchange", "x", "x-message-ttl", 10));
-        for (int i = 0; i < 3000; i++) {
-            queue.publish("m" + i);
-        }
-        queue.loop.inside(queue::fsync);
-        queue.detachAll();
-        queue.loop.advanceMillis(50);
-        assertThat(queue.deadLetters).hasSize(BatchLimits.DEFAULT.deadLettersInFlight());
-        assertThat(queue.state.live().readyCount()).isGreaterThan(1000);
-        for (int i = 0; i < 100 && queue.state.live().count() > 0; i++) {
-            queue.inside(() -> {
-                while (!queue.targets.isEmpty()) {
-                    queue.targets.remove().run();
-                }
-            });
-            queue.loop.advanceMillis(5);
-        }
-        assertThat(queue.state.live().count()).isZero();
-        assertThat(queue.deadLetters).hasSize(3000);
-        for (int i = 0; i < 3000; i++) {
-            assertThat(queue.deadLetters.get(i)).endsWith(":m" + i + " EXPIRED");
-        }
-    }
-
-    @Test
-    void refusedPublishesMayBeDeadLettered() {
-        queue.configure(Map.of("x-dead-letter-exchange", "x", "x-max-length", 1, "x-overflow", "reject-publish-dlx"));
-        publish(message("a"), message("b"));
-        assertThat(queue.deadLetters).containsExactly("-:b OVERFLOW");
-        assertThat(queue.state.live().count()).isEqualTo(1);
     }
 
     @Test
@@ -324,7 +308,7 @@ class MessageRemoverTest {
     @Test
     void expiredMessagesAreNotDeliveredWhileTheirTargetIsUnavailable() {
         queue.configure(Map.of("x-dead-letter-exchange", "dlx", "x-message-ttl", 10));
-        String[] texts = new String[BatchLimits.DEFAULT.deadLettersInFlight() + DeadLetterForwarder.MAX_WAITING + 50];
+        String[] texts = new String[5_000];
         java.util.Arrays.setAll(texts, i -> numbered("m", i));
         queue.publish(texts);
         queue.loop.advanceMillis(100);
@@ -334,8 +318,8 @@ class MessageRemoverTest {
         queue.inside(() -> queue.leader.get(getter.subscription));
         assertThat(client.got).isEmpty();
         assertThat(getter.got).isEmpty();
-        queue.inside(() -> assertThat(queue.leader.statistics().pendingDeadLetters())
-                .isBetween((long) DeadLetterForwarder.MAX_WAITING, (long) texts.length));
+        queue.inside(
+                () -> assertThat(queue.leader.statistics().pendingDeadLetters()).isEqualTo(texts.length));
         while (!queue.targets.isEmpty()) {
             queue.inside(() -> queue.targets.remove().run());
         }
@@ -344,24 +328,7 @@ class MessageRemoverTest {
     }
 
     @Test
-    void atLeastOnceRefusesPublishesInsteadOfDroppingTooManyMessages() {
-        queue.configure(
-                Map.of("x-dead-letter-exchange", "dlx", "x-dead-letter-strategy", "at-least-once", "x-max-length", 1));
-        String[] texts = new String[BatchLimits.DEFAULT.deadLettersInFlight() + DeadLetterForwarder.MAX_WAITING + 1];
-        java.util.Arrays.setAll(texts, i -> numbered("m", i));
-        queue.publish(texts);
-        queue.publish("more");
-        long before = queue.state.live().count();
-        queue.inside(() -> assertThat(queue.leader.publish(message("refused"), null, 0, false))
-                .isNull());
-        assertThat(queue.state.live().count()).isEqualTo(before);
-        queue.configure(Map.of("x-dead-letter-exchange", "dlx", "x-max-length", 1));
-        queue.inside(() -> assertThat(queue.leader.publish(message("taken"), null, 0, false))
-                .isNotNull());
-    }
-
-    @Test
-    void deliveriesPauseWhileTooManyRejectedMessagesWaitForTheirTarget() {
+    void deliveriesContinueWhileManyRejectedMessagesWaitForTheirTarget() {
         queue.configure(Map.of("x-dead-letter-exchange", "dlx"));
         Client client = queue.consume(1);
         client.onDelivery = number -> client.subscription.settle(number, number, Settlement.REJECT);
@@ -370,12 +337,11 @@ class MessageRemoverTest {
             java.util.Arrays.setAll(texts, i -> numbered("m", i));
             queue.publish(texts);
         }
-        assertThat(client.got.size())
-                .isBetween(DeadLetterForwarder.MAX_REJECTED, DeadLetterForwarder.MAX_REJECTED + 1024);
-        while (!queue.targets.isEmpty()) {
-            queue.inside(() -> queue.targets.remove().run());
-        }
+
         assertThat(client.got).hasSize(70_000);
+        while (!queue.targets.isEmpty()) {
+            queue.inside(queue.targets.remove());
+        }
         assertThat(queue.state.live().count()).isZero();
     }
 

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.CcHeaders;
@@ -27,14 +27,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeathHeaders {
     static final String X_DEATH = "x-death";
+
+    /** The number of entries at the end of {@code x-death} that precede the last move. Cycle detection ignores them. */
+    private static final String BEFORE_MOVE = "x-deaths-before-move";
+
     private static final String REJECTED = "rejected";
+    private static final String DELIVERY_LIMIT = "delivery_limit";
     private static final String COUNT = "count";
     private static final String ATTEMPTS = "attempts";
 
     private DeathHeaders() {}
 
-    /** A message prepared for the dead-letter exchange, with its {@code x-death} entries, most recent first. */
-    record DeadLetter(Message message, List<Death> deaths) {}
+    /** A message prepared for the dead-letter exchange, with its deaths since the last move, most recent first. */
+    record DeadLetter(Message message, List<Death> deaths) {
+        /**
+         * Whether the message has left the queue since it was last rejected. With at-least-once, a delivery limit counts
+         * as a rejection: it also takes a consumer, and the message would otherwise wait forever.
+         */
+        boolean isCycle(String queue, boolean isAtLeastOnce) {
+            for (Death death : deaths) {
+                Object reason = death.fields().get("reason");
+                if (REJECTED.equals(reason) || (isAtLeastOnce && DELIVERY_LIMIT.equals(reason))) {
+                    return false;
+                } else if (queue.equals(death.fields().get("queue"))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
 
     /** One entry of {@code x-death}: its decoded fields, and the value to write back, in its original encoding. */
     record Death(Map<String, @Nullable Object> fields, Object encoded) {
@@ -77,7 +98,16 @@ final class DeathHeaders {
         if (attempts > 0) {
             entry.put(ATTEMPTS, attempts);
         }
-        recordDeath(deaths, entry);
+        int beforeMove = headers.get(BEFORE_MOVE) instanceof Number number
+                ? Math.max(0, Math.min(deaths.size(), number.intValue()))
+                : 0;
+        int firstBeforeMove = deaths.size() - beforeMove;
+        if (recordDeath(deaths, entry) >= firstBeforeMove) {
+            beforeMove--;
+        }
+        if (headers.containsKey(BEFORE_MOVE)) {
+            changes.put(BEFORE_MOVE, beforeMove);
+        }
         changes.put("x-last-death-reason", reason);
         changes.put("x-last-death-queue", queue.value());
         changes.put("x-last-death-exchange", message.exchange());
@@ -96,7 +126,20 @@ final class DeathHeaders {
                 builder.toBytes(),
                 message.body(),
                 message.isPersistent());
-        return new DeadLetter(deadLetter, deaths);
+        return new DeadLetter(deadLetter, deaths.subList(0, deaths.size() - beforeMove));
+    }
+
+    /** Implements {@link DeadLetterConverter#asMoved}. */
+    static Message startNewHistory(Message message) {
+        MessageProperties props = MessageProperties.of(message);
+        MessagePropertiesBuilder builder = props.toBuilder();
+        List<Death> deaths = parseDeaths(props, decodeOrDrop(props, builder));
+        if (deaths.isEmpty() || REJECTED.equals(deaths.get(0).fields().get("reason"))) {
+            return message; // cycle detection already stops at a rejection
+        }
+        byte[] header = builder.changeHeaders(Set.of(), Map.of(BEFORE_MOVE, deaths.size()))
+                .toBytes();
+        return new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 
     /** Returns the decoded headers. Channels reject malformed headers; any that still occur are dropped. */
@@ -110,31 +153,11 @@ final class DeathHeaders {
         }
     }
 
-    /** Returns the queues that would form a dead-letter cycle: those visited since the message was last rejected. */
-    static List<String> findCycles(DeadLetter deadLetter, Reason cause, List<String> queues) {
-        return reasonName(cause).equals(REJECTED)
-                ? List.of()
-                : queues.stream()
-                        .filter(queue -> isCycle(deadLetter.deaths(), queue))
-                        .toList();
-    }
-
-    private static boolean isCycle(List<Death> deaths, String queue) {
-        for (Death death : deaths) {
-            if (REJECTED.equals(death.fields().get("reason"))) {
-                return false;
-            } else if (queue.equals(death.fields().get("queue"))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static String reasonName(Reason cause) {
         return switch (cause) {
             case EXPIRED -> "expired";
             case OVERFLOW -> "maxlen";
-            case DELIVERY_LIMIT -> "delivery_limit";
+            case DELIVERY_LIMIT -> DELIVERY_LIMIT;
             default -> REJECTED;
         };
     }
@@ -188,8 +211,11 @@ final class DeathHeaders {
         return entry;
     }
 
-    /** Adds the entry at the front, or increments and moves an existing one with the same queue and reason. */
-    private static void recordDeath(List<Death> deaths, Map<String, @Nullable Object> entry) {
+    /**
+     * Adds the entry at the front, or increments and moves an existing one with the same queue and reason. Returns the
+     * former index of that one, or -1.
+     */
+    private static int recordDeath(List<Death> deaths, Map<String, @Nullable Object> entry) {
         for (int i = 0; i < deaths.size(); i++) {
             Map<String, @Nullable Object> existing = deaths.get(i).fields();
             if (Objects.equals(entry.get("queue"), existing.get("queue"))
@@ -203,9 +229,10 @@ final class DeathHeaders {
                 // An existing entry was parsed from the message's headers, so the cast is safe.
                 EncodedValue updated = ((EncodedValue) deaths.remove(i).encoded()).withFields(changes);
                 deaths.add(0, new Death(existing, updated));
-                return;
+                return i;
             }
         }
         deaths.add(0, new Death(entry, entry));
+        return -1;
     }
 }

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.PolicyKeys;

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,12 +19,23 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.DeadLetterForwarder;
+import io.leveret.node.broker.queue.core.DeadLetterStore;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
+import io.leveret.node.broker.vhost.PublishSource;
+import io.leveret.node.broker.vhost.StoredQueue;
+import io.leveret.node.broker.vhost.TestPublishing;
+import io.leveret.node.broker.vhost.VhostServices;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.runtime.ManualExecutor;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.util.ArrayList;
@@ -52,7 +63,7 @@ class DeadLetterRouterTest {
 
     private final InMemoryDefinitions definitions = new InMemoryDefinitions();
     private final Map<QueueName, StoredQueue> queues = new HashMap<>();
-    private final List<Runnable> timers = new ArrayList<>();
+    private final ManualExecutor loop = new ManualExecutor();
     private final List<String> committed = new ArrayList<>();
     private VirtualHosts vhosts;
     private DeadLetterRouter router;
@@ -69,8 +80,7 @@ class DeadLetterRouterTest {
                 return 0;
             }
         };
-        vhosts = new VirtualHosts(
-                new VhostServices(definitions, this::find, new ManualExecutor(timers), none, TestPublishing.alone()));
+        vhosts = new VirtualHosts(new VhostServices(definitions, this::find, loop, none, TestPublishing.alone()));
         router = new DeadLetterRouter(vhosts, definitions, CLOCK);
         declare("target", Map.of());
     }
@@ -84,8 +94,61 @@ class DeadLetterRouterTest {
                 new QueueDefinition(QueueName.of("/", queue), true, false, false, arguments), null));
     }
 
-    private DeadLetterSink sink(String queue) {
-        return router.createSink(QueueName.of("/", queue), new DeadLetterSource(7, 3), new ManualExecutor(timers));
+    /** A source queue that holds its dead letters in a map. */
+    private final class Source implements DeadLetterStore {
+        final DeadLetterForwarder forwarder;
+        final Map<MessageId, Message> messages = new HashMap<>();
+        final Map<MessageId, Reason> reasons = new HashMap<>();
+
+        Source(String queue) {
+            forwarder = router.createSink(QueueName.of("/", queue), new DeadLetterSource(7, 3), loop)
+                    .open(this);
+        }
+
+        @Override
+        public LiveMessage find(MessageId id) {
+            return LiveMessage.of(id, new QueueEvent.Published(messages.get(id), null, 0, false));
+        }
+
+        @Override
+        public long count() {
+            return messages.size();
+        }
+
+        @Override
+        public Reason reason(MessageId id) {
+            return reasons.get(id);
+        }
+
+        @Override
+        public long attempts(MessageId id) {
+            return 0;
+        }
+
+        @Override
+        public void complete(MessageId id, boolean isConfirmed) {
+            committed.add(isConfirmed ? "confirmed" : "discarded");
+        }
+
+        @Override
+        public void wakeUp() {
+            loop.execute(forwarder::sendWaiting);
+        }
+
+        @Override
+        public MessagePool pool() {
+            return new MessagePool(() -> 1 << 26);
+        }
+
+        @Override
+        public BatchLimits limits() {
+            return BatchLimits.DEFAULT;
+        }
+
+        @Override
+        public void read(List<Request> requests, BodyCallback callback) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private static Message message(String key, Map<String, ?> headers, String expiration) {
@@ -97,8 +160,13 @@ class DeadLetterRouterTest {
         return new Message("", key, header, new byte[] {1}, true);
     }
 
-    private void die(DeadLetterSink sink, Message message, Reason why) {
-        sink.deadLetter(new MessageId(1, 1), message, why, 0, () -> committed.add("committed"));
+    private void die(Source source, Message message, Reason why) {
+        MessageId id = new MessageId(1, source.count() + 1);
+        source.messages.put(id, message);
+        source.reasons.put(id, why);
+        source.forwarder.add(id);
+        source.wakeUp();
+        loop.runAll();
     }
 
     private Message last() {
@@ -121,12 +189,12 @@ class DeadLetterRouterTest {
                 .publishPath(PublishSource.MOVE)
                 .admit(message("s", Map.of("BCC", List.of("target")), null))
                 .message();
-        die(sink("s"), stored, Reason.EXPIRED);
+        die(new Source("s"), stored, Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("s"));
         assertThat(MessageProperties.of(CcHeaders.withoutBcc(last())).headers()).doesNotContainKey("BCC");
 
         declare("keyed", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "s"));
-        die(sink("keyed"), stored, Reason.EXPIRED);
+        die(new Source("keyed"), stored, Reason.EXPIRED);
         assertThat(queues.get(QueueName.of("/", "target")).messages).hasSize(1);
     }
 
@@ -135,13 +203,14 @@ class DeadLetterRouterTest {
         declare("s", Map.of("x-dead-letter-exchange", ""));
         CompletableFuture<Void> lease = new CompletableFuture<>();
         definitions.setLease(lease);
-        DeadLetterSink sink = sink("s");
-        die(sink, message("new", Map.of("n", 1), null), Reason.REJECTED);
-        die(sink, message("new", Map.of("n", 2), null), Reason.REJECTED);
+        Source source = new Source("s");
+        die(source, message("new", Map.of("n", 1), null), Reason.REJECTED);
+        die(source, message("new", Map.of("n", 2), null), Reason.REJECTED);
         assertThat(committed).isEmpty();
 
         declare("new", Map.of());
         lease.complete(null);
+        loop.runAll();
 
         assertThat(queues.get(QueueName.of("/", "new")).messages)
                 .map(each -> MessageProperties.of(each).headers().get("n"))
@@ -154,11 +223,11 @@ class DeadLetterRouterTest {
         definitions.setBehind(true);
         declare("new", Map.of());
         definitions.setUnavailable(true);
-        die(sink("s"), message("new", Map.of(), null), Reason.REJECTED);
+        die(new Source("s"), message("new", Map.of(), null), Reason.REJECTED);
         assertThat(committed).isEmpty();
 
         definitions.setUnavailable(false);
-        timers.remove(0).run();
+        loop.advanceMillis(5_000);
 
         assertThat(queues.get(QueueName.of("/", "new")).messages).hasSize(1);
     }
@@ -166,7 +235,7 @@ class DeadLetterRouterTest {
     @Test
     void aDeadLetterDescribesItsDeath() {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
-        die(sink("s"), message("s", Map.of("mine", 1, "CC", List.of("x")), "50"), Reason.EXPIRED);
+        die(new Source("s"), message("s", Map.of("mine", 1, "CC", List.of("x")), "50"), Reason.EXPIRED);
         assertThat(committed).hasSize(1);
         MessageProperties properties = MessageProperties.of(last());
         assertThat(last().routingKey()).isEqualTo("target");
@@ -194,7 +263,7 @@ class DeadLetterRouterTest {
     void unreadableHeadersAreDropped() {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
         byte[] unknownType = {0x20, 0, 0, 0, 0, 4, 1, 'a', 'Z', 0};
-        die(sink("s"), new Message("", "s", unknownType, new byte[] {1}, true), Reason.EXPIRED);
+        die(new Source("s"), new Message("", "s", unknownType, new byte[] {1}, true), Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("queue", "s");
         assertThat(MessageProperties.of(last()).headers()).doesNotContainKey("a");
     }
@@ -204,10 +273,10 @@ class DeadLetterRouterTest {
         String endless = "k".repeat(300);
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", endless));
         declare("t", Map.of("x-dead-letter-exchange", endless));
-        die(sink("s"), message("target", Map.of(), null), Reason.EXPIRED);
+        die(new Source("s"), message("target", Map.of(), null), Reason.EXPIRED);
         assertThat(last().routingKey()).isEqualTo("target");
-        die(sink("t"), message("t", Map.of("CC", List.of(endless)), null), Reason.EXPIRED);
-        timers.forEach(Runnable::run);
+        die(new Source("t"), message("t", Map.of("CC", List.of(endless)), null), Reason.EXPIRED);
+
         assertThat(committed).hasSize(2);
     }
 
@@ -215,10 +284,10 @@ class DeadLetterRouterTest {
     void aRepeatedDeathIsCountedAndMovedToTheFront() {
         declare("a", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
         declare("b", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
-        die(sink("a"), message("a", Map.of(), null), Reason.REJECTED);
-        die(sink("b"), last(), Reason.EXPIRED);
+        die(new Source("a"), message("a", Map.of(), null), Reason.REJECTED);
+        die(new Source("b"), last(), Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("queue", "b");
-        die(sink("a"), last(), Reason.REJECTED);
+        die(new Source("a"), last(), Reason.REJECTED);
         assertThat(death(last(), 0)).containsEntry("queue", "a").containsEntry("count", 2L);
         assertThat(death(last(), 1)).containsEntry("queue", "b").containsEntry("reason", "expired");
         assertThat(MessageProperties.of(last()).headers()).containsEntry("x-first-death-reason", "rejected");
@@ -233,26 +302,55 @@ class DeadLetterRouterTest {
         declare("a", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "b"));
         declare("b", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "a"));
         declare("self", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "self"));
-        die(sink("self"), message("self", Map.of(), null), Reason.EXPIRED);
+        die(new Source("self"), message("self", Map.of(), null), Reason.EXPIRED);
         assertThat(queue("self").messages).as("back to the same queue").isEmpty();
-        die(sink("a"), message("a", Map.of(), null), Reason.OVERFLOW);
+        die(new Source("a"), message("a", Map.of(), null), Reason.OVERFLOW);
         assertThat(death(queue("b").messages.get(0), 0)).containsEntry("reason", "maxlen");
-        die(sink("b"), queue("b").messages.get(0), Reason.EXPIRED);
+        die(new Source("b"), queue("b").messages.get(0), Reason.EXPIRED);
         assertThat(queue("a").messages)
                 .as("it was in this queue, and has only expired since")
                 .isEmpty();
         assertThat(committed).hasSize(3);
-        die(sink("b"), queue("b").messages.get(0), Reason.REJECTED);
-        die(sink("a"), queue("a").messages.get(0), Reason.EXPIRED);
+        die(new Source("b"), queue("b").messages.get(0), Reason.REJECTED);
+        die(new Source("a"), queue("a").messages.get(0), Reason.EXPIRED);
         assertThat(queue("b").messages).as("a consumer rejected it on the way").hasSize(2);
+    }
+
+    @Test
+    void aMoveStartsANewHistoryForCycleDetection() {
+        declare("a", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
+        declare("b", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "a"));
+        die(new Source("a"), message("a", Map.of(), null), Reason.EXPIRED);
+        die(new Source("b"), DeadLetterConverter.asMoved(last()), Reason.EXPIRED);
+        die(new Source("a"), queue("a").messages.get(0), Reason.EXPIRED);
+        assertThat(death(last(), 0)).containsEntry("count", 2L);
+        die(new Source("b"), last(), Reason.EXPIRED);
+        assertThat(committed).containsExactly("confirmed", "confirmed", "confirmed", "discarded");
+    }
+
+    @Test
+    void anAtLeastOnceRingContinuesAfterADeliveryLimit() {
+        declare("work", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
+        declare(
+                "cool",
+                Map.of(
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        "work",
+                        "x-dead-letter-strategy",
+                        "at-least-once"));
+        die(new Source("work"), message("work", Map.of(), null), Reason.DELIVERY_LIMIT);
+        die(new Source("cool"), last(), Reason.EXPIRED);
+        assertThat(queue("work").messages).hasSize(1);
     }
 
     @Test
     void theFirstDeathIsRecordedOnceAndAnInvalidDeathHeaderIsReplaced() {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
-        die(sink("s"), message("s", Map.of("x-first-death-queue", "mine"), null), Reason.REJECTED);
+        die(new Source("s"), message("s", Map.of("x-first-death-queue", "mine"), null), Reason.REJECTED);
         assertThat(MessageProperties.of(last()).headers()).containsEntry("x-first-death-queue", "s");
-        die(sink("s"), message("s", Map.of("x-death", "text"), null), Reason.REJECTED);
+        die(new Source("s"), message("s", Map.of("x-death", "text"), null), Reason.REJECTED);
         assertThat(death(last(), 0)).containsEntry("count", 1L);
         assertThat(MessageProperties.of(last()).headers()).doesNotContainKey("x-first-death-queue");
     }
@@ -261,7 +359,7 @@ class DeadLetterRouterTest {
     void ccHeadersAreKeptUnlessThereIsADeadLetterRoutingKey() {
         declare("s", Map.of("x-dead-letter-exchange", ""));
         declare("other", Map.of());
-        die(sink("s"), message("target", Map.of("CC", List.of("other")), null), Reason.REJECTED);
+        die(new Source("s"), message("target", Map.of("CC", List.of("other")), null), Reason.REJECTED);
         assertThat(queue("other").messages).hasSize(1);
         assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("target", "other"));
         assertThat(MessageProperties.of(last()).headers()).containsEntry("CC", List.of("other"));
@@ -277,8 +375,8 @@ class DeadLetterRouterTest {
                 ApplyTo.QUEUES,
                 0,
                 Map.of("dead-letter-exchange", "dlx", "dead-letter-routing-key", "k"))));
-        DeadLetterSink sink = sink("s");
-        die(sink, message("s", Map.of(), null), Reason.REJECTED);
+        Source source = new Source("s");
+        die(source, message("s", Map.of(), null), Reason.REJECTED);
         assertThat(committed).hasSize(1);
         assertThat(queues).doesNotContainKey(QueueName.of("/", "target"));
         definitions.agree(new DefinitionChange.DeclareExchange(
@@ -288,7 +386,7 @@ class DeadLetterRouterTest {
                 new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, "target"),
                 "k",
                 Map.of())));
-        die(sink, message("s", Map.of(), null), Reason.REJECTED);
+        die(source, message("s", Map.of(), null), Reason.REJECTED);
         assertThat(last().exchange()).isEqualTo("dlx");
         assertThat(committed).hasSize(2);
     }
@@ -296,35 +394,24 @@ class DeadLetterRouterTest {
     @Test
     void aDeadLetterIsIdentifiedByItsSourceAndForgottenWhenItHasLeft() {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
-        DeadLetterSink sink = sink("s");
-        die(sink, message("s", Map.of(), null), Reason.REJECTED);
+        Source source = new Source("s");
+        die(source, message("s", Map.of(), null), Reason.REJECTED);
         assertThat(last().publishId()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
-        assertThat(timers).isEmpty();
-        sink.onSettled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
-        timers.remove(0).run();
+        source.forwarder.onSettled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
+        loop.advanceMillis(5_000);
         assertThat(queue("target").settledDeadLetters).containsExactly("1/6 [1/1]");
-    }
-
-    @Test
-    void withAtMostOnceARefusedDeadLetterIsDropped() {
-        declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
-        find(QueueName.of("/", "target"));
-        queue("target").isRefusing = true;
-        die(sink("s"), message("s", Map.of(), null), Reason.REJECTED);
-        assertThat(committed).hasSize(1);
-        assertThat(timers).isEmpty();
     }
 
     @Test
     void withAtLeastOnceADeadLetterStaysUntilAQueueAcceptsIt() {
         declare("s", Map.of("x-dead-letter-exchange", "dlx", "x-dead-letter-strategy", "at-least-once"));
-        DeadLetterSink sink = sink("s");
-        die(sink, message("k", Map.of(), null), Reason.REJECTED);
-        assertThat(timers).as("no exchange").hasSize(1);
+        Source source = new Source("s");
+        die(source, message("k", Map.of(), null), Reason.REJECTED);
+        assertThat(committed).as("no exchange").isEmpty();
         definitions.agree(new DefinitionChange.DeclareExchange(
                 new ExchangeDefinition(ExchangeName.of("/", "dlx"), "fanout", true, false, false, Map.of())));
-        timers.remove(0).run();
-        assertThat(timers).as("no queue").hasSize(1);
+        loop.advanceMillis(5_000);
+        assertThat(committed).as("no queue").isEmpty();
         definitions.agree(new DefinitionChange.Bind(new BindingDefinition(
                 ExchangeName.of("/", "dlx"),
                 new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, "target"),
@@ -332,42 +419,30 @@ class DeadLetterRouterTest {
                 Map.of())));
         find(QueueName.of("/", "target"));
         queue("target").isRefusing = true;
-        timers.remove(0).run();
-        assertThat(timers).as("refused").hasSize(1);
+        loop.advanceMillis(5_000);
         assertThat(committed).isEmpty();
         queue("target").isRefusing = false;
-        timers.remove(0).run();
+        loop.advanceMillis(5_000);
         assertThat(committed).hasSize(1);
-        assertThat(timers).isEmpty();
         assertThat(last().publishId()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
     }
 
     @Test
-    void withoutADeadLetterExchangeTheMessageIsDropped() {
-        declare("s", Map.of());
-        PolicyDefinition policy = new PolicyDefinition(
-                ROOT,
-                "p",
-                "^s$",
-                ApplyTo.QUEUES,
-                0,
-                Map.of("dead-letter-exchange", "none", "dead-letter-strategy", "at-least-once"));
-        definitions.agree(new DefinitionChange.PutPolicy(policy));
-        die(sink("s"), message("s", Map.of(), null), Reason.REJECTED);
-        assertThat(committed).isEmpty();
-        definitions.agree(new DefinitionChange.DeletePolicy(ROOT, "p"));
-        timers.remove(0).run();
-        assertThat(committed).hasSize(1);
-    }
-
-    @Test
     void aClosedSinkSendsNothing() {
-        declare("s", Map.of("x-dead-letter-exchange", "none", "x-dead-letter-strategy", "at-least-once"));
-        DeadLetterSink sink = sink("s");
-        die(sink, message("s", Map.of(), null), Reason.REJECTED);
-        sink.close();
-        timers.remove(0).run();
-        assertThat(timers).isEmpty();
+        declare(
+                "s",
+                Map.of(
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        "late",
+                        "x-dead-letter-strategy",
+                        "at-least-once"));
+        Source source = new Source("s");
+        die(source, message("s", Map.of(), null), Reason.REJECTED);
+        source.forwarder.close();
+        declare("late", Map.of());
+        loop.advanceMillis(5_000);
         assertThat(committed).isEmpty();
     }
 }

@@ -1,4 +1,4 @@
-package io.leveret.node.broker.vhost;
+package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
@@ -18,6 +18,11 @@ public final class DeadLetterConverter {
 
     /** The queue that a dead letter came from, and the message with its original exchange and routing key. */
     public record RequeueTarget(String queue, Message message) {}
+
+    /** Returns a moved message, which may pass through the queues in its {@code x-death} again without being a cycle. */
+    public static Message asMoved(Message message) {
+        return DeathHeaders.startNewHistory(message);
+    }
 
     /** Converts a message as if it had been rejected. Returns null if the queue has no dead-letter exchange. */
     public static @Nullable Message asRejected(

@@ -1,0 +1,335 @@
+package io.leveret.node.broker.deadletter;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.broker.deadletter.RouteResolver.Route;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.core.DeadLetterForwarder;
+import io.leveret.node.broker.queue.core.DeadLetterStore;
+import io.leveret.node.broker.vhost.ConfirmAggregator;
+import io.leveret.node.broker.vhost.RoutedMessage;
+import io.leveret.node.broker.vhost.StaleDefinitionsException;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the dead letters of one queue, and decides what a missing route or a refusal means for each: see
+ * docs/internals/replication.md, "Dead letters between two queues".
+ *
+ * <pre>
+ * backlog ──► loaded ──► routed ──► sent ──all targets confirm──► completed
+ *    ▲                     │          │
+ *    └─────── parked ◄─────┴──────────┴──► discarded: at-most-once, and no route, a cycle or a full target
+ * </pre>
+ *
+ * A dead letter's publish id consists of its source queue and its message id there, so a target detects a duplicate
+ * even from another leader of the source. Owned by the queue's executor. {@link DeadLetterLoader} limits its memory.
+ */
+final class DeadLetterPublisher implements DeadLetterForwarder {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Definitions definitions;
+    private final QueueName queue;
+    private final long incarnation;
+    private final SerialExecutor executor;
+    private final DeadLetterStore store;
+    private final RouteResolver routes;
+    private final ConfirmAggregator confirms;
+    private final DeadLetterBacklog backlog = new DeadLetterBacklog();
+    private final DeadLetterLoader loader;
+    private final SettlementNotifier notifier;
+    private final Map<QueueHandle, TargetQueue> targets = new LinkedHashMap<>();
+
+    /** Dead letters to route in order. They stay here while this node's definitions may be stale. */
+    private final ArrayDeque<Loaded> unrouted = new ArrayDeque<>(1);
+
+    /** Unroutable dead letters to route again once this node has the latest definitions. */
+    private final List<Loaded> awaitingCatchUp = new ArrayList<>();
+
+    private long discardedCount;
+    private boolean isBlockageLogged;
+    private boolean isCatchingUp;
+    private boolean isTickScheduled;
+    private boolean isClosed;
+
+    private record Loaded(SendAttempt attempt, Message message) {}
+
+    DeadLetterPublisher(
+            RouteResolver.Services services,
+            QueueName queue,
+            DeadLetterSource source,
+            SerialExecutor executor,
+            DeadLetterStore store) {
+        this.definitions = services.definitions();
+        this.queue = queue;
+        this.incarnation = source.incarnation();
+        this.executor = executor;
+        this.store = store;
+        this.routes = new RouteResolver(services, queue);
+        this.confirms = services.vhosts().newDeadLetterPublisher(executor, source);
+        this.notifier = new SettlementNotifier(confirms);
+        this.loader = new DeadLetterLoader(
+                executor, store, backlog, (attempt, message) -> submit(new Loaded(attempt, message)));
+    }
+
+    @Override
+    public void add(MessageId id) {
+        backlog.add(id);
+    }
+
+    @Override
+    public void sendWaiting() {
+        loader.load();
+        scheduleTickIfBusy();
+    }
+
+    @Override
+    public Set<MessageId> inFlight() {
+        return loader.inFlight();
+    }
+
+    private void submit(Loaded letter) {
+        unrouted.add(letter);
+        if (unrouted.size() == 1) {
+            routeAll();
+        }
+    }
+
+    private void routeAll() {
+        for (Loaded next = unrouted.peek(); next != null && !isClosed; next = unrouted.peek()) {
+            try {
+                route(next);
+            } catch (StaleDefinitionsException e) {
+                // A failure can be ignored, because routeAll() waits again if the definitions are still stale.
+                definitions.whenCurrent().whenComplete((ignored, failure) -> executor.execute(this::routeAll));
+                return;
+            }
+            unrouted.poll();
+        }
+    }
+
+    private void route(Loaded letter) {
+        SendAttempt attempt = letter.attempt;
+        Route route = routes.resolve(letter.message, store.reason(attempt.id), store.attempts(attempt.id));
+        if (route != null && !route.queues().isEmpty()) {
+            send(attempt, route);
+            return;
+        }
+        attempt.clearRemaining();
+        String cause = route == null ? "no queue is bound for them" : "they would cycle without a rejection";
+        if (routes.isAtLeastOnce()) {
+            logBlockage(cause);
+            park(attempt);
+        } else if (route == null && !attempt.isCaughtUp) {
+            awaitingCatchUp.add(letter);
+            catchUp();
+        } else {
+            logDiscard(cause);
+            complete(attempt, false);
+        }
+    }
+
+    /** Fetches the latest definitions before a discard, because another node may just have declared the route. */
+    private void catchUp() {
+        if (isCatchingUp || awaitingCatchUp.isEmpty()) {
+            return;
+        }
+        isCatchingUp = true;
+        List<Loaded> batch = List.copyOf(awaitingCatchUp);
+        awaitingCatchUp.clear();
+        definitions
+                .fetchLatest()
+                .whenComplete((ignored, failure) -> executor.execute(() -> onCaughtUp(batch, failure == null)));
+    }
+
+    private void onCaughtUp(List<Loaded> batch, boolean isCurrent) {
+        if (isClosed) {
+            return;
+        }
+        for (Loaded letter : batch) {
+            if (isCurrent) {
+                letter.attempt.isCaughtUp = true;
+                submit(letter);
+            } else {
+                backlog.retryLater(letter.attempt);
+                loader.release(letter.attempt);
+            }
+        }
+        isCatchingUp = false;
+        catchUp();
+    }
+
+    /** Sends a dead letter to those of its targets that lack it and can take it now. */
+    private void send(SendAttempt attempt, Route route) {
+        List<TargetQueue> selected = new ArrayList<>(route.queues().size());
+        route.queues().forEach(handle -> selected.add(targets.computeIfAbsent(handle, TargetQueue::new)));
+        // If a remaining target has left the route, all queues get the message. Those that have it deduplicate it.
+        Set<TargetQueue> remaining = attempt.remaining();
+        if (!remaining.isEmpty()
+                && selected.stream().filter(remaining::contains).count() == remaining.size()) {
+            selected.retainAll(remaining);
+        }
+        attempt.clearRemaining();
+        attempt.sentTo = new ArrayList<>(selected.size());
+        List<QueueHandle> handles = new ArrayList<>(selected.size());
+        for (TargetQueue target : selected) {
+            boolean isNext = target.waitingCount == 0 || (attempt.isFirstInLine && remaining.contains(target));
+            if (isNext && target.capacity() > 0) {
+                target.onSent();
+                attempt.sentTo.add(target);
+                handles.add(target.handle);
+            } else {
+                attempt.addRemaining(target);
+            }
+        }
+        if (handles.isEmpty()) {
+            park(attempt);
+            return;
+        }
+        Message message = route.message().withPublishId(PublishId.ofDeadLetter(incarnation, attempt.id));
+        confirms.publish(
+                route.path(),
+                new RoutedMessage(message, handles),
+                attempt.isResent,
+                nackedBy -> onResult(attempt, route, nackedBy));
+    }
+
+    private void onResult(SendAttempt attempt, Route route, List<QueueHandle> nackedBy) {
+        if (isClosed) {
+            return;
+        }
+        boolean isOversized = false;
+        for (TargetQueue target : attempt.sentTo) {
+            if (nackedBy.contains(target.handle)) {
+                isOversized |= onNack(attempt, target, route.message().body().length);
+            } else {
+                target.onCompleted();
+            }
+            if (target.waitingCount > 0) {
+                backlog.onCapacityChanged();
+            }
+        }
+        if (isOversized || !attempt.remaining().isEmpty()) {
+            park(attempt);
+        } else {
+            notifier.onCompleted(attempt.id, route.queues());
+            complete(attempt, nackedBy.isEmpty());
+        }
+    }
+
+    /** Returns true if the dead letter must wait for a higher limit, rather than block the smaller ones behind it. */
+    private boolean onNack(SendAttempt attempt, TargetQueue target, int bodyBytes) {
+        QueueSettings settings = routes.settingsOf(target.handle);
+        boolean isFull = settings.mayRefusePublishes() && !attempt.isAborted;
+        String name = "queue '" + target.handle.name().value() + "'";
+        if (isFull && !routes.isAtLeastOnce()) {
+            logDiscard(name + " is full");
+            target.onCompleted();
+            return false;
+        }
+        logBlockage(name + (isFull ? " is full" : " is unavailable"));
+        attempt.isResent = true;
+        boolean isOnlyTarget = attempt.sentTo.size() == 1 && attempt.remaining().isEmpty();
+        if (isFull && isOnlyTarget && bodyBytes > settings.maxLengthBytes()) {
+            target.onCompleted();
+            return true;
+        }
+        target.onFailed(executor, () -> {
+            backlog.onCapacityChanged();
+            store.wakeUp();
+        });
+        attempt.addRemaining(target);
+        return false;
+    }
+
+    private void park(SendAttempt attempt) {
+        backlog.park(attempt);
+        loader.release(attempt);
+    }
+
+    private void complete(SendAttempt attempt, boolean isConfirmed) {
+        loader.release(attempt);
+        store.complete(attempt.id, isConfirmed);
+    }
+
+    private void logBlockage(String cause) {
+        if (!isBlockageLogged) {
+            isBlockageLogged = true;
+            LOG.info("dead letters wait in queue {}: {}", queue, cause);
+        }
+    }
+
+    /** Logs only when the number reaches a power of two, so that a flood does not fill the log. */
+    private void logDiscard(String cause) {
+        if (Long.bitCount(++discardedCount) == 1) {
+            LOG.warn("queue {} discards dead letters ({} so far): {}", queue, discardedCount, cause);
+        }
+    }
+
+    private void scheduleTickIfBusy() {
+        if (!targets.isEmpty() || backlog.hasParked()) {
+            scheduleTick();
+        }
+    }
+
+    private void scheduleTick() {
+        if (!isTickScheduled) {
+            isTickScheduled = true;
+            executor.schedule(this::tick, TICK_NANOS);
+        }
+    }
+
+    private void tick() {
+        isTickScheduled = false;
+        if (isClosed) {
+            return;
+        }
+        notifier.flush();
+        targets.values().removeIf(TargetQueue::isIdle);
+        for (TargetQueue target : List.copyOf(targets.values())) {
+            if (target.hasInFlight() && !target.handle.hasLeader()) {
+                loader.markAborted(target);
+                confirms.abort(target.handle);
+            }
+        }
+        loader.markStalled();
+        if (routes.pollChanged()) {
+            backlog.onDefinitionsChanged();
+        }
+        if (backlog.tick()) {
+            store.wakeUp();
+        }
+        isBlockageLogged &= backlog.hasParked();
+        scheduleTickIfBusy();
+    }
+
+    @Override
+    public void onSettled(IdRangeSet deadLetters, MessageId floor) {
+        if (!isClosed) {
+            notifier.onSettled(deadLetters, floor, store.count());
+            scheduleTick();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        loader.close();
+        confirms.close();
+    }
+}

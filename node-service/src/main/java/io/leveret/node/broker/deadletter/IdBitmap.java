@@ -1,0 +1,63 @@
+package io.leveret.node.broker.deadletter;
+
+import io.leveret.node.broker.message.MessageId;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A sorted set of message ids that stays small, and quick to update, if they are not consecutive. Not thread-safe. */
+final class IdBitmap {
+    private static final int BLOCK_IDS = 1024;
+
+    /** The blocks by their first id. None is empty. */
+    private final TreeMap<MessageId, BitSet> blocks = new TreeMap<>();
+
+    private static int bit(MessageId id) {
+        return (int) (id.index() % BLOCK_IDS);
+    }
+
+    private static MessageId blockId(MessageId id) {
+        return new MessageId(id.epoch(), id.index() - bit(id));
+    }
+
+    boolean isEmpty() {
+        return blocks.isEmpty();
+    }
+
+    /** Returns false if the id was already present. */
+    boolean add(MessageId id) {
+        BitSet block = blocks.computeIfAbsent(blockId(id), key -> new BitSet());
+        boolean isNew = !block.get(bit(id));
+        block.set(bit(id));
+        return isNew;
+    }
+
+    /** Returns false if the id was absent. */
+    boolean remove(MessageId id) {
+        BitSet block = blocks.isEmpty() ? null : blocks.get(blockId(id));
+        if (block == null || !block.get(bit(id))) {
+            return false;
+        }
+        block.clear(bit(id));
+        if (block.isEmpty()) {
+            blocks.remove(blockId(id));
+        }
+        return true;
+    }
+
+    /** Removes and returns the lowest id that is not below the given one, or returns null. */
+    @Nullable
+    MessageId pollCeiling(MessageId from) {
+        for (Map.Entry<MessageId, BitSet> block : blocks.tailMap(blockId(from)).entrySet()) {
+            MessageId first = block.getKey();
+            int bit = block.getValue().nextSetBit(first.compareTo(from) < 0 ? bit(from) : 0);
+            if (bit >= 0) {
+                MessageId id = new MessageId(first.epoch(), first.index() + bit);
+                remove(id);
+                return id;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,30 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.runtime.MessagePool;
+import org.jspecify.annotations.Nullable;
+
+/** A queue's pending dead letters, as its {@link DeadLetterForwarder} sees them. Called on the queue's executor. */
+public interface DeadLetterStore extends BodyReader {
+    /** Returns a pending dead letter, or null if it has left the queue or an operator has taken it. */
+    @Nullable
+    LiveMessage find(MessageId id);
+
+    long count();
+
+    QueueEvent.Reason reason(MessageId id);
+
+    /** Returns how often a queue with delayed retry has delivered the message, and 0 for other queues. */
+    long attempts(MessageId id);
+
+    /** Removes a dead letter from the queue. Unless {@code isConfirmed}, it was discarded. */
+    void complete(MessageId id, boolean isConfirmed);
+
+    /** Requests a call of {@link DeadLetterForwarder#sendWaiting}. */
+    void wakeUp();
+
+    MessagePool pool();
+
+    BatchLimits limits();
+}

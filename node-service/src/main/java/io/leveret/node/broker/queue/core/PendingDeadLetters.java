@@ -1,0 +1,257 @@
+package io.leveret.node.broker.queue.core;
+
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.IdRangeSetBuilder;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
+import io.leveret.node.runtime.MessagePool;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a queue that wait for their dead-letter targets. They count as unacked, so deliveries, expiry and the
+ * length limits ignore them. The state is part of the replicated {@link RequeueState}, from which each leader resumes.
+ *
+ * <pre>
+ * unacked ─► pending ─targets confirm─► Settled(dead-lettered) ─committed─► targets drop the id
+ * </pre>
+ *
+ * Owned by the queue's executor. Has no object per message.
+ */
+final class PendingDeadLetters implements DeadLetterStore {
+    /** The reasons in the order of their special due times, from {@link RequeueState#EXHAUSTED} on. Persisted. */
+    private static final List<Reason> REASONS =
+            List.of(Reason.DELIVERY_LIMIT, Reason.REJECTED, Reason.EXPIRED, Reason.OVERFLOW);
+
+    private final LeaderDependencies deps;
+    private final QueueState state;
+    private final LiveMessages live;
+    private final ReadySet readySet;
+    private final SettleBatch settleBatch;
+    private final DeliveryCounter deliveryCounter;
+    private final Runnable scheduleTurn;
+    private final IdRangeSetBuilder settlingIds = new IdRangeSetBuilder();
+    private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>(0);
+    private QueueSettings settings;
+    private @Nullable DeadLetterForwarder forwarder;
+
+    /** All messages before this id have left the queue, and their removal is committed. */
+    private MessageId floor = MessageId.ZERO;
+
+    /** The next value of {@link #floor}, which takes effect once {@link #nextFloorEvent} is committed. */
+    private @Nullable MessageId nextFloor;
+
+    private MessageId nextFloorEvent = MessageId.ZERO;
+
+    /** Dead letters whose removal from this queue becomes final when the given log event is committed. */
+    private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
+
+    PendingDeadLetters(
+            LeaderDependencies deps,
+            ReadySet readySet,
+            SettleBatch settleBatch,
+            DeliveryCounter deliveryCounter,
+            QueueSettings settings,
+            Runnable scheduleTurn) {
+        this.deps = deps;
+        this.state = deps.state();
+        this.live = state.live();
+        this.readySet = readySet;
+        this.settleBatch = settleBatch;
+        this.deliveryCounter = deliveryCounter;
+        this.settings = settings;
+        this.scheduleTurn = scheduleTurn;
+    }
+
+    void configure(QueueSettings newSettings) {
+        settings = newSettings;
+    }
+
+    /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
+    void add(long epoch, long index, Reason reason) {
+        if (!settings.hasDeadLetterExchange()) {
+            settleBatch.add(epoch, index, reason);
+            deps.deadLetterSink().onDropped(reason);
+            return;
+        }
+        // A delayed message needs no state, because the next leader finds it by its due time.
+        if (!settings.isDelayQueue()) {
+            long count = state.requeueCounts().get(epoch, index).count();
+            deliveryCounter.set(
+                    epoch, index, new RequeueState(count, RequeueState.EXHAUSTED + REASONS.indexOf(reason)));
+        }
+        deps.deadLetterSink().onDeadLettered(reason);
+        enqueue(epoch, index);
+    }
+
+    private void enqueue(long epoch, long index) {
+        if (live.setDeadLetter(epoch, index, true)) {
+            forwarder().add(new MessageId(epoch, index));
+        }
+    }
+
+    private DeadLetterForwarder forwarder() {
+        if (forwarder == null) {
+            forwarder = deps.deadLetterSink().open(this);
+        }
+        return forwarder;
+    }
+
+    /** Takes over the dead letters of earlier leaders. */
+    void resumeAll() {
+        state.requeueCounts().forEach(this::resume);
+    }
+
+    /** Takes a ready or retrying message out of the delivery order if its stored state is that of a dead letter. */
+    void resume(MessageId id) {
+        resume(id.epoch(), id.index(), state.requeues(id));
+    }
+
+    private void resume(long epoch, long index, RequeueState stored) {
+        // Queues without a dead-letter exchange have exhausted messages too, which RetryScheduler removes.
+        boolean isPending = stored.isDeadLetter()
+                && (settings.hasDeadLetterExchange() || stored.dueAtMillis() != RequeueState.EXHAUSTED);
+        if (isPending && readySet.take(epoch, index)) {
+            enqueue(epoch, index);
+        }
+    }
+
+    /** Applies the state from a backup or the active cluster. Returns false if that makes no dead letter here. */
+    boolean restore(MessageId id, RequeueState stored) {
+        if (!stored.isDeadLetter() || !settings.hasDeadLetterExchange()) {
+            return false;
+        }
+        if (readySet.take(id.epoch(), id.index())) {
+            deliveryCounter.set(id.epoch(), id.index(), stored);
+            enqueue(id.epoch(), id.index());
+        }
+        return true;
+    }
+
+    /** Turns a dead letter into an unacked message, for a move. Returns false if it is absent or in flight. */
+    boolean take(MessageId id) {
+        return forwarder != null
+                && !forwarder.inFlight().contains(id)
+                && live.setDeadLetter(id.epoch(), id.index(), false);
+    }
+
+    boolean hasInFlight() {
+        return forwarder != null && !forwarder.inFlight().isEmpty();
+    }
+
+    void sendWaiting() {
+        if (forwarder != null) {
+            forwarder.sendWaiting();
+        }
+    }
+
+    @Override
+    public @Nullable LiveMessage find(MessageId id) {
+        return live.isDeadLetter(id) ? live.get(id) : null;
+    }
+
+    @Override
+    public long count() {
+        return live.deadLetterCount();
+    }
+
+    @Override
+    public Reason reason(MessageId id) {
+        RequeueState stored = state.requeues(id);
+        return stored.isDeadLetter()
+                ? REASONS.get((int) (stored.dueAtMillis() - RequeueState.EXHAUSTED))
+                : Reason.EXPIRED;
+    }
+
+    /** Each delivery ended in a requeue, except one that ended in a rejection. */
+    @Override
+    public long attempts(MessageId id) {
+        return settings.retry() == null ? 0 : state.requeues(id).count() + (reason(id) == Reason.REJECTED ? 1 : 0);
+    }
+
+    @Override
+    public void complete(MessageId id, boolean isConfirmed) {
+        live.setDeadLetter(id.epoch(), id.index(), false);
+        settleBatch.add(id.epoch(), id.index(), Reason.DEAD_LETTERED);
+        settlingIds.add(id.epoch(), id.index());
+        if (isConfirmed) {
+            deps.deadLetterSink().onConfirmed();
+        }
+        wakeUp();
+    }
+
+    @Override
+    public void read(List<Request> requests, BodyCallback callback) {
+        deps.reader().read(requests, callback);
+    }
+
+    @Override
+    public void wakeUp() {
+        scheduleTurn.run();
+    }
+
+    @Override
+    public MessagePool pool() {
+        return deps.memory().pool();
+    }
+
+    @Override
+    public BatchLimits limits() {
+        return deps.limits();
+    }
+
+    /** Called when the removals of all forwarded dead letters are in the log, which now ends at the given event. */
+    void onLogged(MessageId event) {
+        if (!settlingIds.isEmpty()) {
+            uncommittedSettles.add(new UncommittedSettle(event, settlingIds.build()));
+        }
+    }
+
+    /**
+     * Called when the log is committed up to {@code commitPoint}. Reports to the target queues which dead letters have
+     * permanently left this queue, so that they can discard their deduplication ids.
+     */
+    void onCommitted(MessageId commitPoint, MessageId logEnd) {
+        UncommittedSettle first = uncommittedSettles.peek();
+        if (first == null || first.event().compareTo(commitPoint) > 0) {
+            return;
+        }
+        advanceFloor(commitPoint, logEnd);
+        IdRangeSetBuilder committedIds = new IdRangeSetBuilder();
+        while (first != null && first.event().compareTo(commitPoint) <= 0) {
+            IdRangeSet deadLetters = uncommittedSettles.remove().deadLetters();
+            for (int range = 0; range < deadLetters.rangeCount(); range++) {
+                committedIds.add(deadLetters.epoch(range), deadLetters.firstIndex(range), deadLetters.lastIndex(range));
+            }
+            first = uncommittedSettles.peek();
+        }
+        forwarder().onSettled(committedIds.build(), floor);
+    }
+
+    /**
+     * Advances {@link #floor} towards the oldest message in the queue. A new value takes effect only when the current
+     * end of the log is committed, because until then a removal may be undone.
+     */
+    private void advanceFloor(MessageId commitPoint, MessageId logEnd) {
+        MessageId next = nextFloor;
+        if (next != null && nextFloorEvent.compareTo(commitPoint) <= 0) {
+            floor = next;
+            next = null;
+        }
+        if (next == null) {
+            LiveMessage oldest = live.first();
+            nextFloor = oldest == null ? new MessageId(logEnd.epoch(), logEnd.index() + 1) : oldest.id();
+            nextFloorEvent = logEnd;
+        }
+    }
+
+    void close() {
+        if (forwarder != null) {
+            forwarder.close();
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.leveret.node.broker.queue.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.deadletter.DeadLetterRouter;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.SavedMessage;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.core.LeaderFixture.Client;
+import io.leveret.node.broker.vhost.StoredQueue;
+import io.leveret.node.broker.vhost.TestPublishing;
+import io.leveret.node.broker.vhost.VhostServices;
+import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.SecureRandomness;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs a leader with the production forwarder, beyond all its windows. Routing keys name the target queues. */
+class PendingDeadLettersTest {
+    private static final int BURST = 5_000;
+    private static final Map<String, Object> FULL = Map.of("x-max-length", 1, "x-overflow", "reject-publish");
+    private static final Map<String, Object> AT_LEAST_ONCE = Map.of("dead-letter-strategy", "at-least-once");
+    private static final VhostName VHOST = new VhostName("/");
+
+    private final LeaderFixture source = new LeaderFixture();
+    private final InMemoryDefinitions definitions = new InMemoryDefinitions();
+    private final Map<QueueName, StoredQueue> targets = new HashMap<>();
+    private QueueSettings settings;
+
+    @BeforeEach
+    void connect() {
+        definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(VHOST, "", List.of())));
+        declare("source", Map.of());
+        VirtualHosts vhosts = new VirtualHosts(new VhostServices(
+                definitions, targets::get, source.loop, new SecureRandomness(), TestPublishing.alone()));
+        source.sink = new DeadLetterRouter(vhosts, definitions, source.loop)
+                .createSink(QueueName.of("/", "source"), new DeadLetterSource(7, 1), source.loop);
+        configure(Map.of());
+    }
+
+    private void configure(Map<String, Object> keys) {
+        Map<String, Object> policy = new HashMap<>(keys);
+        policy.put("dead-letter-exchange", "");
+        definitions.agree(new DefinitionChange.PutPolicy(
+                new PolicyDefinition(VHOST, "p", "^source$", ApplyTo.QUEUES, 0, policy)));
+        settings = QueueSettings.of(Map.of(), policy);
+        source.inside(() -> source.leader.configure(settings));
+    }
+
+    private StoredQueue declare(String name, Map<String, Object> arguments) {
+        QueueName queue = QueueName.of("/", name);
+        definitions.agree(
+                new DefinitionChange.DeclareQueue(new QueueDefinition(queue, true, false, false, arguments), null));
+        targets.put(queue, new StoredQueue(queue));
+        return targets.get(queue);
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(String::valueOf).toList();
+    }
+
+    /** Publishes messages that expire once their bodies are only on disk. */
+    private void expire(List<String> bodies, String key, String... ccKeys) {
+        byte[] header = MessageProperties.builder()
+                .expiration("1")
+                .headers(Map.of("CC", List.of(ccKeys)))
+                .toBytes();
+        source.inside(() -> bodies.forEach(body -> source.leader.publish(
+                new Message("", key, header, body.getBytes(StandardCharsets.UTF_8), true), null, 0, false)));
+        source.inside(source::fsync);
+        source.detachAll();
+        elapse();
+    }
+
+    private void elapse() {
+        source.loop.advanceMillis(10_000);
+    }
+
+    private static List<String> bodies(StoredQueue target) {
+        return target.messages.stream().map(LeaderFixture::text).toList();
+    }
+
+    private long pending() {
+        return source.state.live().deadLetterCount();
+    }
+
+    @Test
+    void leaderlessTargetBlocksNeitherDeliveriesNorOtherTargets() {
+        StoredQueue down = declare("down", Map.of());
+        StoredQueue up = declare("up", Map.of());
+        down.hasLeader = false;
+        expire(numbers(BURST), "down", "up");
+        assertThat(bodies(up)).isEqualTo(numbers(BURST));
+        assertThat(pending()).isEqualTo(BURST);
+        assertThat(source.memory.pool().bytes()).isZero();
+        source.publish("live");
+        assertThat(source.consume(1).got).containsExactly("1:live");
+
+        down.hasLeader = true;
+        elapse();
+        assertThat(bodies(down)).isEqualTo(numbers(BURST));
+        assertThat(up.messages).hasSize(BURST);
+        assertThat(pending()).isZero();
+    }
+
+    @Test
+    void unresponsiveTargetBlocksNoOtherTarget() {
+        StoredQueue frozen = declare("frozen", Map.of());
+        StoredQueue up = declare("up", Map.of());
+        frozen.isStalled = true;
+        expire(numbers(BURST), "frozen");
+        expire(numbers(BURST), "up");
+        assertThat(up.messages).hasSize(BURST);
+        assertThat(source.memory.pool().bytes(MessagePool.Use.DEAD_LETTERS)).isZero();
+        assertThat(source.memory.pool().bytes(MessagePool.Use.STALLED)).isPositive();
+        source.inside(frozen::recover);
+        elapse();
+        assertThat(bodies(frozen)).isEqualTo(numbers(BURST));
+    }
+
+    @Test
+    void targetThatLosesItsLeaderFreesMemoryAndIsNotFull() {
+        StoredQueue target = declare("target", FULL);
+        target.isStalled = true;
+        expire(numbers(10), "target");
+        assertThat(source.memory.pool().bytes()).isPositive();
+        target.hasLeader = false;
+        elapse();
+        assertThat(source.memory.pool().bytes()).isZero();
+        assertThat(pending()).isEqualTo(10);
+    }
+
+    @Test
+    void confirmOfDeletedTargetDoesNotCount() {
+        configure(AT_LEAST_ONCE);
+        StoredQueue deleted = declare("target", Map.of());
+        deleted.isStalled = true;
+        expire(numbers(300), "target");
+        deleted.isDeleted = true;
+        targets.clear();
+        source.inside(deleted::recover);
+        elapse();
+        assertThat(pending()).isEqualTo(300);
+
+        declare("unrelated", Map.of());
+        StoredQueue redeclared = declare("target", Map.of());
+        elapse();
+        assertThat(bodies(redeclared)).isEqualTo(numbers(300));
+    }
+
+    @Test
+    void fullTargetIsProbedWithOneMessage() {
+        configure(AT_LEAST_ONCE);
+        StoredQueue target = declare("target", FULL);
+        target.isRefusing = true;
+        expire(numbers(BURST), "target");
+        assertThat(bodies(target)).containsOnly("0").hasSizeLessThan(20);
+        target.messages.clear();
+        target.isRefusing = false;
+        elapse();
+        assertThat(bodies(target)).isEqualTo(numbers(BURST));
+    }
+
+    @Test
+    void messageThatCanNeverFitDoesNotBlockSmallerOnes() {
+        configure(AT_LEAST_ONCE);
+        StoredQueue target = declare("target", Map.of("x-max-length-bytes", 3, "x-overflow", "reject-publish"));
+        target.isRefusing = true;
+        expire(List.of("large", "s"), "target");
+        assertThat(bodies(target)).contains("s");
+        assertThat(pending()).isEqualTo(2);
+    }
+
+    @Test
+    void atMostOnceDiscardsOnlyIfTheTargetCanBeFull() {
+        declare("full", FULL).isRefusing = true;
+        declare("degraded", Map.of()).isRefusing = true;
+        expire(numbers(3), "full");
+        expire(numbers(5), "degraded");
+        assertThat(pending()).isEqualTo(5);
+    }
+
+    @Test
+    void newRouteReleasesMessagesBehindUnroutableOnes() {
+        configure(AT_LEAST_ONCE);
+        expire(numbers(BURST), "never");
+        expire(numbers(3), "later");
+        source.loop.advanceMillis(60_000);
+        int reads = source.reads;
+        elapse();
+        assertThat(source.reads).as("reads while the definitions are unchanged").isEqualTo(reads);
+        StoredQueue later = declare("later", Map.of());
+        elapse();
+        assertThat(later.messages).hasSize(3);
+        assertThat(pending()).isEqualTo(BURST);
+    }
+
+    @Test
+    void policyChangeRedirectsCyclingAndBlockedMessages() {
+        configure(AT_LEAST_ONCE);
+        declare("down", Map.of()).hasLeader = false;
+        StoredQueue other = declare("other", Map.of());
+        expire(numbers(3), "source");
+        expire(numbers(BURST), "down");
+        definitions.agree(new DefinitionChange.DeletePolicy(VHOST, "p"));
+        elapse();
+        assertThat(pending()).isEqualTo(BURST + 3);
+        configure(Map.of("dead-letter-routing-key", "other"));
+        elapse();
+        assertThat(other.messages).hasSize(BURST + 3);
+    }
+
+    @Test
+    void everyRefusedPublishReachesItsTarget() {
+        configure(Map.of("max-length", 0, "overflow", "reject-publish-dlx"));
+        StoredQueue target = declare("q", Map.of());
+        target.hasLeader = false;
+        source.inside(() -> numbers(BURST)
+                .forEach(body -> assertThat(source.leader.publish(LeaderFixture.message(body), null, 0, false))
+                        .isNull()));
+        target.hasLeader = true;
+        elapse();
+        assertThat(bodies(target)).isEqualTo(numbers(BURST));
+    }
+
+    @Test
+    void rejectionIsStoredOnceTheFlagIsEnabledAndSurvivesFailover() {
+        StoredQueue target = declare("q", Map.of());
+        target.hasLeader = false;
+        source.publish("rejected", "held");
+        Client client = source.consume(0);
+        source.inside(() -> client.subscription.settle(1, 1, Settlement.REJECT));
+        assertThat(source.events).isEmpty();
+        assertThat(source.state.auxiliary().isEmpty()).isTrue();
+
+        source.inside(() -> source.leader.setReplicatingDeadLetters(true));
+        RecordWriter out = new RecordWriter();
+        source.state.auxiliaryForCut().write(out);
+        source.state.setAuxiliary(AuxiliaryState.read(new RecordReader(out.toByteArray())));
+        source.failOver(settings);
+        assertThat(source.consume(0).got).containsExactly("1:held!");
+        target.hasLeader = true;
+        elapse();
+        assertThat(target.messages)
+                .singleElement()
+                .satisfies(message -> assertThat(MessageProperties.of(message).headers())
+                        .containsEntry("x-last-death-reason", "rejected"));
+    }
+
+    @Test
+    void restoredDeadLetterIsNotDelivered() {
+        StoredQueue target = declare("q", Map.of());
+        Client client = source.consume(0);
+        SavedMessage saved = new SavedMessage(LeaderFixture.message("a"), null, new RequeueState(0, 2));
+        source.inside(() -> source.leader.restore(saved, new PublishId(0, 1, 1, 1)));
+        assertThat(client.got).isEmpty();
+        assertThat(bodies(target)).containsExactly("a");
+    }
+
+    @Test
+    void moveTakesParkedMessagesAndMayGiveThemBack() {
+        StoredQueue target = declare("target", Map.of());
+        target.hasLeader = false;
+        expire(numbers(2), "target");
+        MessageId first = source.state.live().first().id();
+        source.inside(() -> {
+            assertThat(source.leader.take(first)).isTrue();
+            assertThat(source.leader.take(first.next())).isTrue();
+            source.leader.settle(IdRangeSet.of(first));
+            source.leader.giveBack(first.next());
+        });
+        elapse();
+        assertThat(pending()).isOne();
+        target.hasLeader = true;
+        expire(List.of("new"), "target");
+        assertThat(bodies(target)).containsExactly("1", "new");
+    }
+}
