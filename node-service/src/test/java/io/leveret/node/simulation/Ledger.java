@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.replication.core.ChannelKey;
+import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
@@ -174,13 +175,15 @@ final class Ledger {
         removedCopies.put(new Copy(generation, message), Scenario.DELETED_REPLICA_SET_BACK);
     }
 
-    /** A mirror resynchronises. It can no longer undo its purges and drops, even if its leader never saw them. */
-    void cut(long generation, ReplicaState mirror) {
-        for (PublishId message : dropped.keySet()) {
-            if (!isHeld(message, mirror) && isDropped(message, mirror)) {
-                removedCopies.put(new Copy(generation, message), Scenario.UNCOMMITTED_DROP_OF_LAST_COPY);
+    /** A mirror reports its ids. It may have purged or dropped, without a commit, a message that the leader holds. */
+    void reported(ReplicaMessage.Held report, ReplicaState leader) {
+        IdRangeSet held = leader.liveIds(report.from(), report.to());
+        forEach(held.intersection(report.known().minus(report.live())), id -> {
+            if (dropped.containsKey(messages.get(id))) {
+                Copy copy = new Copy(report.session().generation(), messages.get(id));
+                removedCopies.put(copy, Scenario.UNCOMMITTED_DROP_OF_LAST_COPY);
             }
-        }
+        });
     }
 
     /** A node brings a replica that the metadata had given up. After a thaw, nobody recognises the duplicates in it. */

@@ -66,7 +66,7 @@ class RuleMutationTest {
     /** These need a queue with claims and deduplication. */
     private static final List<Mutant> CAUGHT_WITH_DUPLICATES = List.of(
             new Mutant("RESERVATION_ENDS_WITH_LOSS", 1628),
-            new Mutant("KNOWN_KEY_WAITS_FOR_COMMIT", 22),
+            new Mutant("KNOWN_KEY_WAITS_FOR_COMMIT", 93),
             new Mutant("KEYS_ROLL_BACK", 85),
             new Mutant("KEYS_OF_UNKNOWN_ARE_DISCARDED", 82));
 

@@ -271,13 +271,12 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             if (leader != null) {
                 if (message instanceof ReplicaMessage.MergeResponse response) {
                     scenarios().onMergeResponse(state, from, response.copies());
+                } else if (message instanceof ReplicaMessage.Held report) {
+                    node.cluster.ledger(stream.incarnation()).reported(report, state);
                 }
                 leader.onMessage(from, toLeader);
             }
         } else if (message instanceof ReplicaMessage.ToMirror toMirror && mirror != null) {
-            if (message instanceof ReplicaMessage.CutBegin) {
-                node.cluster.ledger(stream.incarnation()).cut(stream.generation(), state);
-            }
             IdRangeSet duplicates = Seams.duplicates(state).copy();
             mirror.onMessage(from, toMirror);
             scenarios().onMirrorMessage(state, message, duplicates);
