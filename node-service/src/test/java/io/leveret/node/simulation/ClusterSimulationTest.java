@@ -45,6 +45,7 @@ class ClusterSimulationTest {
             UNCOMMITTED_DROP_OF_LAST_COPY, DEDUP_ACCIDENTS, 11010163
             ACCEPTED_AFTER_DROP,           RETRIES,         17778
             DELETED_REPLICA_SET_BACK,      DEDUP_ACCIDENTS, 20008043
+            SET_BACK_BEFORE_RESEND,        DEDUP_ACCIDENTS, 61820
             ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326
             """)
     void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed) {

@@ -2,6 +2,7 @@ package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -33,7 +34,7 @@ final class DiskAccidents {
     /** The generations of the replicas that a command has removed on purpose. */
     private final Set<Long> removed = new HashSet<>();
     /** The publishes that replicas had when their nodes deleted them. */
-    private final Map<SimulatedDisk.Stream, Set<PublishId>> deletedPublishes = new HashMap<>();
+    private final Map<SimulatedDisk.Stream, Map<MessageId, PublishId>> deletedPublishes = new HashMap<>();
 
     private int stores = 1;
 
@@ -81,19 +82,24 @@ final class DiskAccidents {
     /** The accident itself has taken these messages from a disk. */
     private void excuse(SimulatedDisk lost, SimulatedDisk kept) {
         for (SimulatedDisk.Stream each : lost.streams()) {
-            Set<PublishId> gone = new HashSet<>(lost.origins(each));
-            gone.removeAll(kept.origins(each));
-            gone.forEach(cluster.ledger(each.incarnation())::corrupt);
+            Ledger ledger = cluster.ledger(each.incarnation());
+            Map<MessageId, PublishId> remaining = kept.origins(each);
+            lost.origins(each).forEach((id, message) -> {
+                if (!remaining.containsKey(id)) {
+                    ledger.corrupt(message);
+                    ledger.scenarios.recordIf(remaining.containsValue(message), Scenario.SET_BACK_BEFORE_RESEND);
+                }
+            });
         }
     }
 
     /** A deleted replica returns under its old generation, but without what it stored after the snapshot. */
     private void excuseDeleted(SimulatedDisk snapshot) {
         for (SimulatedDisk.Stream each : snapshot.streams()) {
-            Set<PublishId> gone = new HashSet<>(deletedPublishes.getOrDefault(each, Set.of()));
-            gone.removeAll(snapshot.origins(each));
+            Map<MessageId, PublishId> gone = new HashMap<>(deletedPublishes.getOrDefault(each, Map.of()));
+            gone.keySet().removeAll(snapshot.origins(each).keySet());
             Ledger ledger = cluster.ledger(each.incarnation());
-            gone.forEach(message -> ledger.deletedFrom(each.generation(), message));
+            gone.values().forEach(message -> ledger.deletedFrom(each.generation(), message));
         }
     }
 
@@ -206,8 +212,8 @@ final class DiskAccidents {
 
     /** A node deletes a replica. */
     void deleted(SimulatedNode node, SimulatedDisk.Stream stream) {
-        Set<PublishId> publishes = node.disk.origins(stream);
-        deletedPublishes.computeIfAbsent(stream, each -> new HashSet<>()).addAll(publishes);
+        Map<MessageId, PublishId> publishes = node.disk.origins(stream);
+        deletedPublishes.computeIfAbsent(stream, each -> new HashMap<>()).putAll(publishes);
         if (!removed.contains(stream.generation()) && !publishes.isEmpty()) {
             throw new Violation("I11 node " + node.number + " deletes " + stream + ", which no command has removed");
         }

@@ -24,6 +24,8 @@ enum Scenario {
     ACCEPTED_AFTER_DROP,
     /** A snapshot brings back a deleted replica without a confirmed message that only it had. */
     DELETED_REPLICA_SET_BACK,
+    /** A disk is set back to a snapshot that has only the first of the two ids of a publish. */
+    SET_BACK_BEFORE_RESEND,
     /** A merge drops a persistent message for its key, after a transient publish was dropped as its duplicate. */
     ORIGINAL_OF_TRANSIENT_DROPPED,
     /** A passive leader receives a message again that an abandoned mirror is about to drop. */

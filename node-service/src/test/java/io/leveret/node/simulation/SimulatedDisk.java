@@ -1,5 +1,6 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
@@ -9,11 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,12 +123,16 @@ final class SimulatedDisk {
         return copy;
     }
 
-    /** The publishes whose messages were ever written to a replica. */
-    Set<PublishId> origins(Stream stream) {
-        return records(stream).stream()
-                .map(SimulatedDisk::origin)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
+    /** The publishes whose messages were ever written to a replica, by message id. */
+    Map<MessageId, PublishId> origins(Stream stream) {
+        Map<MessageId, PublishId> origins = new HashMap<>();
+        for (byte[] record : records(stream)) {
+            MessageCopy copy = copyIn(record);
+            if (copy != null && copy.publishId() != null) {
+                origins.put(copy.id(), copy.publishId());
+            }
+        }
+        return origins;
     }
 
     void wipe() {
@@ -163,11 +165,14 @@ final class SimulatedDisk {
         return records(stream).stream().anyMatch(record -> record.length == 0);
     }
 
+    private static @Nullable MessageCopy copyIn(byte[] record) {
+        return record.length == 0
+                ? null
+                : ReplicaRecordCodec.copyOf(ReplicaRecordCodec.decode(ByteBuffer.wrap(record)));
+    }
+
     private static @Nullable PublishId origin(byte[] record) {
-        if (record.length == 0) {
-            return null;
-        }
-        MessageCopy copy = ReplicaRecordCodec.copyOf(ReplicaRecordCodec.decode(ByteBuffer.wrap(record)));
+        MessageCopy copy = copyIn(record);
         return copy == null ? null : copy.publishId();
     }
 
