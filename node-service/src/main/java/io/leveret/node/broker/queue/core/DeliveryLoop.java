@@ -118,7 +118,7 @@ final class DeliveryLoop {
     }
 
     /** Returns how many messages the clients have asked for, but not more than one beyond the ready ones. */
-    private long consumerCredit() {
+    long consumerCredit() {
         return pendingGets.size()
                 + (consumers.isPaused() ? 0 : consumers.scheduler().credit(readySet.count() + 1));
     }

@@ -144,7 +144,7 @@ public final class QueueLeader {
         }
         // Earlier publishes of this batch may have displaced the original, which only the next turn would drop.
         loop.makeRoomFor(message);
-        return isOverflowing() && !gate.isBlocking() ? null : keys.findOriginal(message, this::mayHaveLeft);
+        return remover.isTooLong(loop.consumerCredit()) ? null : keys.findOriginal(message, this::mayHaveLeft);
     }
 
     private boolean isOverflowing() {
@@ -155,7 +155,7 @@ public final class QueueLeader {
     /** Whether a consumer may have settled the message, although it is still in the queue. */
     private boolean mayHaveLeft(LiveMessage message) {
         return (claims.isWaiting() && message.isRedelivered())
-                || (deadLetters.count() > 0 && live.isUnacked(message.id()));
+                || state.requeues(message.id()).isDeadLetter();
     }
 
     /**
