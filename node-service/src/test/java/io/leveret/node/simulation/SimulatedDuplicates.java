@@ -8,7 +8,6 @@ import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Promotion;
@@ -39,6 +38,9 @@ final class SimulatedDuplicates {
     private final Map<Epoch, Long> recoveries = new HashMap<>();
 
     private final Map<Object, List<MessageId>> idsByKey = new HashMap<>();
+    /** The queued transient messages with the key of the persistent publish that is being accepted. */
+    private List<MessageId> lessDurable = List.of();
+
     private int lastKey;
 
     SimulatedDuplicates(Random random, boolean alwaysClaims) {
@@ -110,6 +112,20 @@ final class SimulatedDuplicates {
         return original != null && message.isPersistent() && !original.isPersistent();
     }
 
+    /** Called before the leader makes room for a publish, which may remove the earlier messages with its key. */
+    void onAccepting(SimulatedReplica leader, Message message) {
+        if (!idsByKey.isEmpty()) {
+            Object key = List.of(leader.stream.incarnation(), keyOf(message));
+            lessDurable = idsByKey.getOrDefault(key, List.of()).stream()
+                    .filter(id -> isMoreDurable(message, leader.state.queue().live().get(id)))
+                    .toList();
+        }
+    }
+
+    private boolean isOriginal(SimulatedReplica leader, MessageId id) {
+        return Seams.knows(leader.state, id) && !lessDurable.contains(id);
+    }
+
     /**
      * Within its window, a key is enqueued once, unless a purge or a lossy promotion has made the queue forget it. A
      * persistent copy may follow a transient one that is still queued.
@@ -124,11 +140,7 @@ final class SimulatedDuplicates {
             List<MessageId> earlier = idsByKey.computeIfAbsent(key, none -> new ArrayList<>());
             boolean mayForget = cluster.hasQueueChanges
                     || cluster.ledger(leader.stream.incarnation()).lossyCount() > 0;
-            LiveMessages live = leader.state.queue().live();
-            if (!mayForget
-                    && earlier.stream()
-                            .anyMatch(each -> Seams.knows(leader.state, each)
-                                    && !isMoreDurable(published.message(), live.get(each)))) {
+            if (!mayForget && earlier.stream().anyMatch(each -> isOriginal(leader, each))) {
                 throw new Violation("I17 key " + key + " is enqueued as " + id + ", and was as " + earlier);
             }
             earlier.add(id);

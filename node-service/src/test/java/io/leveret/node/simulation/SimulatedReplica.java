@@ -424,6 +424,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         checkNotPassive("accepts");
+        if (node.cluster.duplicates != null) {
+            node.cluster.duplicates.onAccepting(this, message);
+        }
         return queue.publish(message, publishId, floor, isResent);
     }
 
