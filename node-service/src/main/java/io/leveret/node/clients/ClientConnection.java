@@ -206,7 +206,9 @@ public abstract class ClientConnection implements ClientLogin.Client {
 
     /** Deletes the connection's exclusive queues. Precedes close-ok, since the client may then redeclare them. */
     protected final void deleteExclusiveQueues(Runnable onDeleted) {
-        context().vhost().deleteExclusiveQueues(owner()).thenRun(() -> executor.run(onDeleted));
+        // The rejections of the current batch must reach the queues first, so that they are dead-lettered.
+        executor.atEndOfBatch(
+                () -> context().vhost().deleteExclusiveQueues(owner()).thenRun(() -> executor.run(onDeleted)));
     }
 
     /** Called before {@link #abort} closes the socket. */

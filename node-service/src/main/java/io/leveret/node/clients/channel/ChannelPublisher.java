@@ -200,7 +200,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /**
-     * Sends a request to a queue after the publishes of the current batch, so that a count, purge or delete sees the
+     * Sends a request to a queue after the publishes of the current batch, so that a count or purge sees the
      * client's own earlier messages. The stage never completes if the channel closes first.
      */
     public <T> CompletionStage<T> afterPublishes(Supplier<CompletionStage<T>> request) {

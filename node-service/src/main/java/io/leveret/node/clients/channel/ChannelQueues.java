@@ -5,6 +5,7 @@ import io.leveret.node.broker.vhost.DeclaredQueue;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.clients.ConnectionContext;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -57,10 +58,12 @@ public final class ChannelQueues {
     public void delete(String queue, boolean ifUnused, boolean ifEmpty, Consumer<Long> onDone) {
         channel.runAuthorized(() -> {
             context.permissions().checkDeleteQueue(context.queueName(queue));
-            channel.await(
-                    publisher.afterPublishes(
-                            () -> context.vhost().deleteQueue(queue, ifUnused, ifEmpty, context.owner())),
-                    onDone);
+            // The publishes and rejections of the current batch must reach the queue first.
+            CompletionStage<Long> deleted = CompletableFuture.completedFuture(context.vhost())
+                    .thenComposeAsync(
+                            vhost -> vhost.deleteQueue(queue, ifUnused, ifEmpty, context.owner()),
+                            context.executor()::atEndOfBatch);
+            channel.await(deleted, onDone);
         });
     }
 }
