@@ -268,7 +268,9 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 boolean isPermanent = isServing
                         && (newPlan == null
                                 ? !plans.mayStillBeNeeded(entry.getKey())
-                                : !newPlan.source().spec().equals(plan.source().spec()));
+                                : newPlan.source()
+                                        .spec()
+                                        .supersedes(plan.source().spec()));
                 stop(entry.getKey(), entry.getValue(), isPermanent);
             }
         }

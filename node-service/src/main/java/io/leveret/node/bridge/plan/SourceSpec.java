@@ -6,6 +6,10 @@ import java.util.Map;
 
 /** The queue or exchange that a bridge consumes from. */
 public sealed interface SourceSpec {
+    /** Returns whether a bridge that changes to this source may clean up after the previous one. */
+    default boolean supersedes(SourceSpec previous) {
+        return !equals(previous);
+    }
 
     /** A queue. If it is missing, it is declared with these properties. */
     record Queue(String name, boolean isDurable, boolean isAutoDelete, Map<String, Object> arguments)
@@ -36,5 +40,10 @@ public sealed interface SourceSpec {
             String queue,
             Map<String, Object> queueArguments,
             boolean isDeletedWithBridge)
-            implements SourceSpec {}
+            implements SourceSpec {
+        @Override
+        public boolean supersedes(SourceSpec previous) {
+            return isDeletedWithBridge && !equals(previous);
+        }
+    }
 }
