@@ -14,8 +14,13 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Leveret answers random requests as RabbitMQ 3.13.7 does, or the manual says why not.
@@ -24,12 +29,17 @@ import org.junit.jupiter.api.Test;
  * confirms and queue lengths. Messages flow through classic queues, mirrored for odd seeds; quorum queues are only
  * declared. A sequence ends at the first difference that may change the state, and a difference counts only if it
  * repeats at a slower pace.
+ *
+ * <p>Each {@link Burst} compares where 10,000 messages from concurrent clients end up.
  */
 @Tag("rabbitmq")
 @OnSharedCluster
 class DifferentialIT {
     private static final Pace BRISK = new Pace(2, Duration.ofMillis(500));
     private static final Pace CAREFUL = new Pace(10, Duration.ofSeconds(15));
+
+    private static RabbitMqCluster rabbit;
+    private static Cluster leveret;
 
     private record Target(BrokerCluster cluster) implements Session.Broker {
         @Override
@@ -52,6 +62,40 @@ class DifferentialIT {
         }
     }
 
+    @BeforeAll
+    static void start() throws Exception {
+        rabbit = RabbitMqCluster.startHere(1, "log.console.level = critical\n");
+        assertThat(rabbit.get("/api/overview").path("rabbitmq_version").asString())
+                .as("the RabbitMQ of system-tests/src/test/install-rabbitmq")
+                .isEqualTo("3.13.7");
+        leveret = Cluster.shared();
+        leveret.policy("mirrored", "^mirrored-", "{\"ha-mode\":\"all\"}");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (rabbit != null) {
+            rabbit.close();
+        }
+    }
+
+    static List<Burst> bursts() {
+        return Burst.ALL;
+    }
+
+    @ParameterizedTest
+    @MethodSource("bursts")
+    void burstHasSameOutcome(Burst burst) throws Exception {
+        Map<String, Integer> expected = BurstRun.run(burst, rabbit, 1, "");
+        System.out.println(burst.name() + " on RabbitMQ: " + expected);
+
+        for (String prefix : List.of("single-", "mirrored-")) {
+            assertThat(BurstRun.run(burst, leveret, 3, prefix))
+                    .as(prefix + burst.name())
+                    .isEqualTo(expected);
+        }
+    }
+
     @Test
     void eachDifferenceIsKnown() throws Exception {
         long first = Long.getLong("differential.from", 1);
@@ -59,23 +103,18 @@ class DifferentialIT {
         List<String> unknown = new ArrayList<>();
         long steps = 0;
         long differences = 0;
-        try (RabbitMqCluster rabbit = RabbitMqCluster.startHere(1, "log.console.level = critical\n")) {
-            assertThat(rabbit.get("/api/overview").path("rabbitmq_version").asString())
-                    .as("the RabbitMQ of system-tests/src/test/install-rabbitmq")
-                    .isEqualTo("3.13.7");
-            Comparison comparison = new Comparison(new Target(rabbit), new Target(Cluster.shared()));
-            for (long seed = first; seed < first + rounds; seed++) {
-                Result result = comparison.run(seed, BRISK);
-                if (!unknown(result).isEmpty()) {
-                    result = comparison.run(seed, CAREFUL); // a step may have overtaken the effects of the last one
-                }
-                steps += result.steps().size();
-                differences += result.differences().size();
-                for (Difference each : unknown(result)) {
-                    unknown.add("seed " + seed + ": " + each);
-                    System.out.println(
-                            "seed " + seed + ":\n" + String.join("\n", result.steps()) + "\nDifferent: " + each);
-                }
+
+        Comparison comparison = new Comparison(new Target(rabbit), new Target(leveret));
+        for (long seed = first; seed < first + rounds; seed++) {
+            Result result = comparison.run(seed, BRISK);
+            if (!unknown(result).isEmpty()) {
+                result = comparison.run(seed, CAREFUL); // a step may have overtaken the effects of the last one
+            }
+            steps += result.steps().size();
+            differences += result.differences().size();
+            for (Difference each : unknown(result)) {
+                unknown.add("seed " + seed + ": " + each);
+                System.out.println("seed " + seed + ":\n" + String.join("\n", result.steps()) + "\nDifferent: " + each);
             }
         }
         System.out.printf(
