@@ -42,11 +42,12 @@ class ClusterSimulationTest {
             DROPPED_PUBLISH_RETURNS,       DEDUP_ACCIDENTS, 39
             ABANDONED_COPY_DELIVERED,      DEDUP_ACCIDENTS, 7027996
             UNCONFIRMED_PUBLISH_OVERTAKES, DEDUP_ACCIDENTS, 11003079
-            UNCOMMITTED_DROP_OF_LAST_COPY, DEDUP_ACCIDENTS, 11010163
+            UNCOMMITTED_DROP_OF_LAST_COPY, RETRIES,         13572
             ACCEPTED_AFTER_DROP,           RETRIES,         17778
             DELETED_REPLICA_SET_BACK,      DEDUP_ACCIDENTS, 20008043
             SET_BACK_BEFORE_RESEND,        DEDUP_ACCIDENTS, 61820
             ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326
+            DELIVERED_WITHOUT_ACCEPT_TIME, RETRIES,         91932
             """)
     void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed) {
         scenario.assertOccurred(simulate(run, seed));

@@ -28,6 +28,8 @@ enum Scenario {
     SET_BACK_BEFORE_RESEND,
     /** A merge drops a persistent message for its key, after a transient publish was dropped as its duplicate. */
     ORIGINAL_OF_TRANSIENT_DROPPED,
+    /** A mirror copies the accept times of a leader that never saw a message, and later delivers that message. */
+    DELIVERED_WITHOUT_ACCEPT_TIME,
     /** A passive leader receives a message again that an abandoned mirror is about to drop. */
     RESTORED_BEFORE_DROP;
 

@@ -77,6 +77,10 @@ final class ScenarioDetector {
         }
     }
 
+    boolean wasNotMerged(MessageId id) {
+        return !suppliers.containsKey(publishes.get(id));
+    }
+
     void onMerged(PublishId publish) {
         recordIf(settledAsDuplicate.contains(publish), Scenario.DUPLICATE_IS_LAST_COPY);
     }

@@ -9,6 +9,7 @@ import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.UnsettledDeliveries;
+import io.leveret.node.cluster.replication.core.Seams;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -234,6 +235,7 @@ final class SimulatedRetries {
     private void checkAcceptTime(SimulatedReplica leader, MessageId id) {
         Long recorded = leader.state.queue().acceptedAtMillis(id);
         long actual = publishedAtMillis.get(key(leader, id));
+        leader.scenarios().recordIf(recorded == null && leader.scenarios().wasNotMerged(id) && !Seams.has(leader.state, id), Scenario.DELIVERED_WITHOUT_ACCEPT_TIME);
         if (recorded != null && (recorded > actual || recorded <= actual - SAMPLE_MILLIS)) {
             throw new Violation("I20 " + id + " was accepted at " + actual + ", not at " + recorded);
         }

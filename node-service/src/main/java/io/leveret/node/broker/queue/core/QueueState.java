@@ -103,6 +103,15 @@ public final class QueueState {
         auxiliary.acceptTimes.invalidate(id);
     }
 
+    /** Called for the messages whose publishes the leader that supplied the auxiliary state never saw. */
+    public void invalidateAcceptTimes(IdRangeSet ids) {
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            for (long index = ids.firstIndex(range); index <= ids.lastIndex(range); index++) {
+                auxiliary.acceptTimes.invalidate(new MessageId(ids.epoch(range), index));
+            }
+        }
+    }
+
     /** Called when an event can no longer be undone. Until then, the messages that it removed keep their counts. */
     public void onCommitted(QueueEvent event) {
         if (auxiliary.requeueCounts.isEmpty()) {

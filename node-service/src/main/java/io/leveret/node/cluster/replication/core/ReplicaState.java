@@ -486,6 +486,7 @@ public final class ReplicaState {
         dedupe.retainPrevious(previous, live::contains);
         forgetDuplicates(previous.duplicateIds().minus(dedupe.duplicateIds()));
         queue.setAuxiliary(cut.auxiliary().copy());
+        queue.invalidateAcceptTimes(live.ids().minus(epochEnds.ids()));
         end = cut.end();
         baseEnd = end;
         lastMove = null;
