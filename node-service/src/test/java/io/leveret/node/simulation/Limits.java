@@ -137,12 +137,16 @@ final class Limits {
         });
     }
 
+    static boolean isTooLong(SimulatedReplica leader) {
+        QueueSettings wanted = leader.node.cluster.queueSettings;
+        return wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && queuedCount(leader) > wanted.maxLength();
+    }
+
     /** When nothing is in flight, nothing is left that should have gone. */
     void atRest(SimulatedReplica leader) {
-        QueueSettings wanted = leader.node.cluster.queueSettings;
-        long ready = queuedCount(leader);
-        if (wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && ready > wanted.maxLength()) {
-            throw new Violation(ready + " ready messages, allowed are " + wanted.maxLength());
+        if (isTooLong(leader)) {
+            throw new Violation(queuedCount(leader) + " ready messages, allowed are "
+                    + leader.node.cluster.queueSettings.maxLength());
         }
     }
 }

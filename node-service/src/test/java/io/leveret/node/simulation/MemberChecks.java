@@ -191,6 +191,10 @@ final class MemberChecks {
         if (leader == null || leader.leader == null || !leader.leader.isQuiescent() || leader.isAwaitingClaims) {
             return false;
         }
+        // A leader drops nothing while a consumer waits for a body from the disk.
+        if (leader.pendingReads > 0 && Limits.isTooLong(leader)) {
+            return false;
+        }
         for (SimulatedNode each : cluster.nodes) {
             boolean isSame = each.applied == cluster.metadata.last()
                     && each.isReady

@@ -117,7 +117,8 @@ final class SimulatedDuplicates {
         if (!idsByKey.isEmpty()) {
             Object key = List.of(leader.stream.incarnation(), keyOf(message));
             lessDurable = idsByKey.getOrDefault(key, List.of()).stream()
-                    .filter(id -> isMoreDurable(message, leader.state.queue().live().get(id)))
+                    .filter(id ->
+                            isMoreDurable(message, leader.state.queue().live().get(id)))
                     .toList();
         }
     }

@@ -68,6 +68,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     long hello;
     boolean isAwaitingClaims;
+    int pendingReads;
     ReplicaSet placement;
     /** The real journal, if the node has one. */
     SharedJournal.@Nullable Stream journal;
@@ -407,7 +408,12 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback bodyCallback) {
+    public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback callback) {
+        pendingReads++;
+        BodyReader.BodyCallback bodyCallback = bodies -> {
+            pendingReads--;
+            callback.onRead(bodies);
+        };
         if (journal != null) {
             journal.read(requests, bodyCallback);
             return;

@@ -235,7 +235,10 @@ final class SimulatedRetries {
     private void checkAcceptTime(SimulatedReplica leader, MessageId id) {
         Long recorded = leader.state.queue().acceptedAtMillis(id);
         long actual = publishedAtMillis.get(key(leader, id));
-        leader.scenarios().recordIf(recorded == null && leader.scenarios().wasNotMerged(id) && !Seams.has(leader.state, id), Scenario.DELIVERED_WITHOUT_ACCEPT_TIME);
+        leader.scenarios()
+                .recordIf(
+                        recorded == null && leader.scenarios().wasNotMerged(id) && !Seams.has(leader.state, id),
+                        Scenario.DELIVERED_WITHOUT_ACCEPT_TIME);
         if (recorded != null && (recorded > actual || recorded <= actual - SAMPLE_MILLIS)) {
             throw new Violation("I20 " + id + " was accepted at " + actual + ", not at " + recorded);
         }
