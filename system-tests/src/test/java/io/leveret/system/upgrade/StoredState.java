@@ -30,8 +30,8 @@ final class StoredState {
 
     private static final int PRIORITIES = 5;
     private static final String PRIORITY = "stored.ha.priority";
-private static final String EXPIRING = "stored.ha.expiring";
-private static final String LATE_TARGET = "stored.late";
+    private static final String EXPIRING = "stored.ha.expiring";
+    private static final String LATE_TARGET = "stored.late";
 
     /** Mirrors would hide what a node has lost, so each node also has queues of its own. */
     private static final List<String> QUEUES =
@@ -50,7 +50,7 @@ private static final String LATE_TARGET = "stored.late";
         define(cluster);
         publish(cluster, 0, MESSAGES / 2);
         leaveDeadLettersPending(cluster);
-fillSegments(cluster);
+        fillSegments(cluster);
         publish(cluster, MESSAGES / 2, MESSAGES);
         try (Connection connection = cluster.connect(3)) {
             Channel channel = connection.createChannel();
@@ -110,25 +110,41 @@ fillSegments(cluster);
     }
 
     /** Their target is declared only after the upgrade. */
-private static void leaveDeadLettersPending(Cluster cluster) throws Exception {
-try (Connection connection = cluster.connect(1)) {
-Channel channel = connection.createChannel();
-channel.confirmSelect();
-channel.queueDeclare(EXPIRING, true, false, false, Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", LATE_TARGET, "x-dead-letter-strategy", "at-least-once"));
-for (int i = 0; i < MESSAGES; i++) { channel.basicPublish("", EXPIRING, MessageProperties.PERSISTENT_BASIC, new byte[1]); }
-channel.waitForConfirmsOrDie(60_000);
-}
-}
+    private static void leaveDeadLettersPending(Cluster cluster) throws Exception {
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.queueDeclare(
+                    EXPIRING,
+                    true,
+                    false,
+                    false,
+                    Map.of(
+                            "x-message-ttl",
+                            0,
+                            "x-dead-letter-exchange",
+                            "",
+                            "x-dead-letter-routing-key",
+                            LATE_TARGET,
+                            "x-dead-letter-strategy",
+                            "at-least-once"));
+            for (int i = 0; i < MESSAGES; i++) {
+                channel.basicPublish("", EXPIRING, MessageProperties.PERSISTENT_BASIC, new byte[1]);
+            }
+            channel.waitForConfirmsOrDie(60_000);
+        }
+    }
 
-private void expectDeadLetters() throws Exception {
-try (Connection connection = cluster.connect(2)) {
-Channel channel = connection.createChannel();
-channel.queueDeclare(LATE_TARGET, true, false, false, Map.of());
-await().untilAsserted(() -> assertThat(channel.messageCount(LATE_TARGET)).isEqualTo(MESSAGES));
-}
-}
+    private void expectDeadLetters() throws Exception {
+        try (Connection connection = cluster.connect(2)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(LATE_TARGET, true, false, false, Map.of());
+            await().untilAsserted(
+                            () -> assertThat(channel.messageCount(LATE_TARGET)).isEqualTo(MESSAGES));
+        }
+    }
 
-private static AMQP.BasicProperties properties(int number) {
+    private static AMQP.BasicProperties properties(int number) {
         return MessageProperties.PERSISTENT_TEXT_PLAIN
                 .builder()
                 .priority(number % PRIORITIES)
@@ -222,7 +238,7 @@ private static AMQP.BasicProperties properties(int number) {
                     .noneMatch(line ->
                             line.matches(".*(damage on disk|disk corruption|is corrupt|unreadable|another cluster).*"));
         }
-expectDeadLetters();
+        expectDeadLetters();
     }
 
     private static List<Integer> expected(String queue) {

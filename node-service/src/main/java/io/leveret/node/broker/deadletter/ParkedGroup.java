@@ -31,12 +31,23 @@ final class ParkedGroup {
     private long sweptBytes;
     private @Nullable MessageId sweepCursor;
 
+    /** Whether the sweep ends after one dead letter. If that one finds another route, the pause is skipped. */
+    private boolean isProbing;
+
+    private boolean isProbeRequested;
+
+    /** The probed dead letter, until it is parked here again. */
+    private @Nullable MessageId probed;
+
     ParkedGroup(Set<TargetQueue> targets) {
         this.targets = targets;
     }
 
     /** Returns false if the id was already present. */
     boolean add(MessageId id) {
+        if (id.equals(probed)) {
+            probed = null;
+        }
         return ids.add(id);
     }
 
@@ -62,9 +73,10 @@ final class ParkedGroup {
     @Nullable
     MessageId pollSweep() {
         MessageId id = sweepCursor == null ? null : poll(sweepCursor);
-        sweepCursor = id == null ? null : id.next();
+        sweepCursor = id == null || isProbing ? null : id.next();
         if (id != null) {
             sweepingCount++;
+            probed = isProbing ? id : null;
         }
         return id;
     }
@@ -81,19 +93,29 @@ final class ParkedGroup {
         loadingCount--;
         if (isSwept) {
             sweepingCount--;
-            sweptBytes += bytes;
+            sweptBytes += isProbing ? 0 : bytes;
         }
     }
 
     void requestSweep() {
+        isProbeRequested = true;
         backoff = 1;
     }
 
     void tick() {
-        if (sweepCursor == null && ++ticksSinceSweep >= backoff * (1 + sweptBytes / SWEEP_BYTES_PER_TICK)) {
+        if (sweepCursor != null || sweepingCount > 0) {
+            return;
+        }
+        boolean isDue = probed != null || ++ticksSinceSweep >= backoff * (1 + sweptBytes / SWEEP_BYTES_PER_TICK);
+        if (isDue) {
             backoff *= BACKOFF_FACTOR;
             ticksSinceSweep = 0;
             sweptBytes = 0;
+            probed = null;
+        }
+        if (isDue || isProbeRequested) {
+            isProbing = !isDue;
+            isProbeRequested = false;
             sweepCursor = MessageId.ZERO;
         }
     }

@@ -89,7 +89,7 @@ public final class FlowDiagnoser {
         }
         Growth growth = flow.growth();
         // A retry or delay queue fills up until its first messages expire.
-        if (growth == null || (isParked && backlog.isExpiring())) {
+        if (growth == null || (isParked && backlog.isExpiring() && !isMostlyDeadLetters())) {
             return null;
         }
         return diagnosis(
@@ -120,7 +120,10 @@ public final class FlowDiagnoser {
                 .min(Comparator.comparingLong(Client::idleMillis))
                 .orElse(null);
         long millis = latest == null ? 0 : Math.min(latest.idleMillis(), backlog.stalledMillis());
-        if (latest == null || backlog.ready() == 0 || backlog.unacked() > 0 || millis < SLOW_PERIODS * period) {
+        if (latest == null
+                || backlog.ready() == 0
+                || backlog.unacked() > backlog.deadLettering()
+                || millis < SLOW_PERIODS * period) {
             return null;
         }
         return diagnosis(
@@ -135,8 +138,12 @@ public final class FlowDiagnoser {
                 && Math.min(flow.presence().absentMillis(), backlog.millis()) >= allowed;
     }
 
+    private boolean isMostlyDeadLetters() {
+        return 2 * backlog.deadLettering() > backlog.length();
+    }
+
     private String causeOfGrowth() {
-        if (2 * backlog.deadLettering() > backlog.length()) {
+        if (isMostlyDeadLetters()) {
             return "its dead letters are not accepted by their target queues";
         } else if (!consumers.isEmpty()) {
             return slownessOfConsumers();
@@ -152,7 +159,7 @@ public final class FlowDiagnoser {
             return slowest.name() + " has not acked for " + duration(slowest.heldMillis());
         }
         Client fullest = Collections.max(consumers, Comparator.comparingLong(Client::held));
-        if (backlog.unacked() > backlog.ready() && fullest.prefetch() == 0) {
+        if (backlog.unacked() - backlog.deadLettering() > backlog.ready() && fullest.prefetch() == 0) {
             return fullest.name() + " has no prefetch limit, and holds "
                     + DiagnosisFormat.count(fullest.held(), "message");
         }

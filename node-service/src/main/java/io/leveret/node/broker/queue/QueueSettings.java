@@ -137,7 +137,7 @@ public record QueueSettings(
     }
 
     /** Whether a publish that exceeds a length limit becomes a dead letter. */
-    public boolean deadLettersRefused() {
+    public boolean isDeadLetteringRefused() {
         return overflow == Overflow.REJECT_PUBLISH_DLX && hasDeadLetterExchange;
     }
 

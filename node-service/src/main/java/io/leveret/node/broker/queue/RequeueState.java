@@ -16,7 +16,7 @@ public record RequeueState(long count, long dueAtMillis) {
     public static final RequeueState NONE = new RequeueState(0, NOT_DELAYED);
 
     /** The due times from {@link #EXHAUSTED} up to this one encode why a message is dead-lettered. */
-    private static final long LAST_REASON = 4;
+    private static final long LAST_REASON = 5;
 
     /** Whether the message is never delivered again, and only waits to be dead-lettered. */
     public boolean isDeadLetter() {

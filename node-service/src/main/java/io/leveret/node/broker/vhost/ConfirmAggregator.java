@@ -194,7 +194,10 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** Withdraws the unconfirmed copies for a queue, and reports them as refused. The queue may have them or not. */
+    /**
+     * Withdraws the unconfirmed copies for a queue, and reports them as refused. The queue may have them or not. Only for
+     * a publisher that {@link #isResentByOthers}, because queues keep the publishes of others.
+     */
     public void abort(QueueHandle queue) {
         List<Long> numbers = inFlight.entrySet().stream()
                 .filter(entry -> queue.equals(entry.getValue().queue))

@@ -64,6 +64,10 @@ final class DeliveryCounter {
         }
     }
 
+    boolean isAlwaysReplicated() {
+        return isAlwaysReplicated;
+    }
+
     void flush() {
         if (changedIds.isEmpty()) {
             return;

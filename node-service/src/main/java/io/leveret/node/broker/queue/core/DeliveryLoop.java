@@ -41,6 +41,7 @@ final class DeliveryLoop {
     private final ClaimHandler claims;
     private final DeliveryGate gate;
     private final FlowObserver flow;
+    private final DeliveryLag lag = new DeliveryLag();
     private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
     private final Runnable turnTask = this::runTurn;
@@ -75,6 +76,8 @@ final class DeliveryLoop {
     void setServing(boolean serving) {
         isServing = serving;
         flow.setServing(serving);
+        deadLetters.setServing(serving);
+        lag.reset();
     }
 
     boolean isClosed() {
@@ -100,7 +103,9 @@ final class DeliveryLoop {
 
     /** Returns whether a full queue can accept the message, because others expire or go to consumers. */
     boolean makeRoomFor(Message message) {
-        runTurn();
+        if (consumerCredit() > 0 || remover.isTooLong(0)) {
+            runTurn();
+        }
         long credit = consumerCredit() + claims.expectedCount();
         boolean mayExpireMore = mayDeliver() && !isInTurn;
         while (!remover.fits(message, credit)) {
@@ -108,7 +113,7 @@ final class DeliveryLoop {
                 return false;
             }
             long countBefore = readySet.count();
-            remover.expire();
+            remover.expire(credit == 0 ? 0 : Long.MAX_VALUE);
             mayExpireMore = readySet.count() < countBefore;
             if (mayExpireMore) {
                 scheduleTurn();
@@ -120,7 +125,7 @@ final class DeliveryLoop {
     /** Returns how many messages the clients have asked for, but not more than one beyond the ready ones. */
     long consumerCredit() {
         return pendingGets.size()
-                + (consumers.isPaused() ? 0 : consumers.scheduler().credit(readySet.count() + 1));
+                + (consumers.isPaused() ? 0 : consumers.scheduler().credit(readySet.count() + 1, !lag.isExcessive()));
     }
 
     /** Returns about how many messages the consumers and pending gets could take now. */
@@ -243,12 +248,20 @@ final class DeliveryLoop {
      * not yet known which those are. Returns true if another turn is needed.
      */
     private boolean removeUndelivered(boolean isTurnIncomplete) {
+        boolean isDelayed = readySet.hasFirst() && isDeliveryDelayed();
+        if (isDelayed) {
+            lag.onDelayed(readySet.first(), lastPublished, clock.nanoTime());
+        } else {
+            lag.reset();
+        }
         long credit = readySet.queuedCount() == 0 ? 0 : consumerCredit();
         boolean hasMoreWork = false;
-        if (credit > 0 && (isTurnIncomplete || (readySet.count() > 0 && isDeliveryDelayed()))) {
+        if (credit > 0 && (isTurnIncomplete || isDelayed) && !lag.isExcessive()) {
             credit = Long.MAX_VALUE;
         } else {
+            long countBefore = readySet.count();
             hasMoreWork = remover.expire(credit) || remover.dropHead(credit);
+            hasMoreWork |= isDelayed && readySet.count() < countBefore; // the new head may not have to wait
         }
         if (credit == 0 || !readySet.hasFirst()) {
             remover.markAttempted(lastPublished.epoch(), lastPublished.index());

@@ -97,26 +97,26 @@ final class DeliveryScheduler {
     }
 
     private void trackIfBackPressured(SubscriptionState subscription) {
-        if (subscription.credit() > 0) {
+        if (subscription.credit(true) > 0) {
             backPressured.add(subscription);
         }
     }
 
     /** Returns the sum of the consumers' {@linkplain SubscriptionState#credit credit}, up to the given limit. */
-    long credit(long limit) {
+    long credit(long limit, boolean includesUnlimited) {
         long credit = 0;
         for (int i = 0; i < groups.size(); i++) {
             for (Iterator<SubscriptionState> it = groups.get(i).rotation.iterator(); it.hasNext() && credit < limit; ) {
-                credit += it.next().credit();
+                credit += it.next().credit(includesUnlimited);
             }
         }
         for (Iterator<SubscriptionState> it = backPressured.iterator(); it.hasNext() && credit < limit; ) {
             SubscriptionState subscription = it.next();
-            int own = subscription.isInRotation ? 0 : subscription.credit();
-            if (own == 0) {
+            if (subscription.isInRotation || subscription.credit(true) == 0) {
                 it.remove();
+            } else {
+                credit += subscription.credit(includesUnlimited);
             }
-            credit += own;
         }
         return Math.min(credit, limit);
     }
@@ -124,7 +124,9 @@ final class DeliveryScheduler {
     /** Whether any consumer has credit, and reads its socket. */
     boolean hasReadyClient() {
         return hasNext()
-                || backPressured.stream().anyMatch(consumer -> consumer.credit() > 0 && consumer.isClientReading());
+                || (!backPressured.isEmpty()
+                        && backPressured.stream()
+                                .anyMatch(consumer -> consumer.credit(true) > 0 && consumer.isClientReading()));
     }
 
     /** Removes the next consumer from the rotation. Returns null if no consumer can take a delivery. */

@@ -11,7 +11,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.List;
 
 /**
- * Removes messages that expire, are rejected or exceed the length limit, dead-lettering them first if the queue has a
+ * Removes messages that expire or exceed the length limit, dead-lettering them first if the queue has a
  * dead-letter exchange. Except in delay queues, only the head message expires, so one timer is enough. Runs only on the
  * leader; mirrors receive the Settled event.
  *
@@ -19,6 +19,9 @@ import java.util.List;
  * can still be delivered. Methods with a {@code credit} treat that many ready messages as already delivered.
  */
 final class MessageRemover {
+    /** How long a new message with a positive TTL may wait for its first delivery attempt after its deadline. */
+    private static final long GRACE_MILLIS = 1_000;
+
     private final NodeClock clock;
     private final BatchLimits limits;
 
@@ -28,6 +31,9 @@ final class MessageRemover {
     private final WakeupTimer timer;
     /** The messages up to this id have had a delivery attempt. */
     private final MessageCursor lastAttempted = new MessageCursor();
+
+    /** The newest message with a TTL of 0. Those up to it wait for their delivery attempt without a time limit. */
+    private MessageId lastImmediate = MessageId.ZERO;
 
     private QueueSettings settings;
 
@@ -86,6 +92,12 @@ final class MessageRemover {
         }
     }
 
+    void onPublished(MessageId id, long deadline) {
+        if (deadline != LiveMessage.NEVER && deadline <= clock.currentTimeMillis()) {
+            lastImmediate = id;
+        }
+    }
+
     int priority(Message message) {
         if (settings.maxPriority() == 0 || !hasProperty(message, Property.PRIORITY)) {
             return 0;
@@ -135,13 +147,17 @@ final class MessageRemover {
     }
 
     private boolean isHeadExpired(long credit) {
-        return readySet.deadline() != LiveMessage.NEVER
-                && readySet.deadline() <= clock.currentTimeMillis()
-                && mayExpireHead(credit);
+        return readySet.deadline() != LiveMessage.NEVER && headExpiresAt(credit) <= clock.currentTimeMillis();
     }
 
-    private boolean mayExpireHead(long credit) {
-        return readySet.count() > credit || !lastAttempted.isBefore(readySet.first());
+    private long headExpiresAt(long credit) {
+        long deadline = readySet.deadline();
+        if (readySet.count() > credit || !lastAttempted.isBefore(readySet.first())) {
+            return deadline;
+        }
+        return readySet.first().isAfter(lastImmediate)
+                ? Math.max(deadline, deadline + GRACE_MILLIS)
+                : LiveMessage.NEVER;
     }
 
     boolean isTooLong(long credit) {
@@ -157,18 +173,38 @@ final class MessageRemover {
         long count = readySet.queuedCount() + extraCount - Math.min(credit, readySet.count());
         long bytes = readySet.queuedBytes() + extraBytes;
         return settings.allows(count, bytes)
-                || (credit > 0
-                        && settings.allows(count, 0)
-                        && settings.allows(count, bytes - readySet.bytesOfFirst(credit)));
+                || (credit > 0 && settings.allows(count, 0) && settings.allows(count, bytes - creditedBytes(credit)));
+    }
+
+    private long creditedBytes(long credit) {
+        return credit >= readySet.count()
+                ? readySet.bytes()
+                : readySet.slice(credit, 0).skippedBytes();
+    }
+
+    /** Drops the oldest messages behind those for which consumers have credit. Returns true if it stopped at the limit. */
+    private boolean dropBehind(long credit) {
+        ReadySet.Slice slice = readySet.slice(credit, limits.removalsPerTurn());
+        for (MessageId id : slice.ids()) {
+            if (settings.allows(readySet.count() - credit, readySet.bytes() - slice.skippedBytes())) {
+                return false;
+            }
+            readySet.take(id.epoch(), id.index());
+            deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
+        }
+        return !slice.ids().isEmpty();
     }
 
     /** Drops head messages while the queue is too long. Returns true if it stopped at the removal limit. */
     boolean dropHead(long credit) {
+        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || !isTooLong(credit)) {
+            return false;
+        } else if (credit > 0 && readySet.queuedCount() == readySet.count()) {
+            return dropBehind(credit);
+        }
         int remaining = limits.removalsPerTurn();
-        while (remaining > 0
-                && settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && isTooLong(credit)
-                && dropOldest()) {
+        while (remaining > 0 && isTooLong(credit) && dropOldest()) {
+
             remaining--;
         }
         return remaining == 0;
@@ -201,12 +237,11 @@ final class MessageRemover {
         }
     }
 
-    /** Schedules the next expiry. A message that is kept for a consumer needs none: a change of credit starts a turn. */
     void scheduleExpiry(long credit) {
         if (settings.isDelayQueue()) {
             timer.scheduleAt(readySet.deadlineScanner().earliestDeadline(clock.currentTimeMillis()));
-        } else if (readySet.hasFirst() && mayExpireHead(credit)) {
-            timer.scheduleAt(readySet.deadline());
+        } else if (readySet.hasFirst()) {
+            timer.scheduleAt(headExpiresAt(credit));
         }
     }
 

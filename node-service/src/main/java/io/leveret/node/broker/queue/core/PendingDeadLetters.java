@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingDeadLetters implements DeadLetterStore {
     /** The reasons in the order of their special due times, from {@link RequeueState#EXHAUSTED} on. Persisted. */
     private static final List<Reason> REASONS =
-            List.of(Reason.DELIVERY_LIMIT, Reason.REJECTED, Reason.EXPIRED, Reason.OVERFLOW);
+            List.of(Reason.DELIVERY_LIMIT, Reason.REJECTED, Reason.EXPIRED, Reason.OVERFLOW, Reason.DELIVERY_LIMIT);
 
     private final LeaderDependencies deps;
     private final QueueState state;
@@ -38,6 +38,10 @@ final class PendingDeadLetters implements DeadLetterStore {
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>(0);
     private QueueSettings settings;
     private @Nullable DeadLetterForwarder forwarder;
+    private boolean isServing = true;
+
+    /** Whether the forwarder lacks restored ids. A passive queue never sends, so they would pile up there. */
+    private boolean hasUnlisted;
 
     /** All messages before this id have left the queue, and their removal is committed. */
     private MessageId floor = MessageId.ZERO;
@@ -71,6 +75,10 @@ final class PendingDeadLetters implements DeadLetterStore {
         settings = newSettings;
     }
 
+    void setServing(boolean serving) {
+        isServing = serving;
+    }
+
     /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
     void add(long epoch, long index, Reason reason) {
         if (!settings.hasDeadLetterExchange()) {
@@ -81,8 +89,9 @@ final class PendingDeadLetters implements DeadLetterStore {
         // A delayed message needs no state, because the next leader finds it by its due time.
         if (!settings.isDelayQueue()) {
             long count = state.requeueCounts().get(epoch, index).count();
-            deliveryCounter.set(
-                    epoch, index, new RequeueState(count, RequeueState.EXHAUSTED + REASONS.indexOf(reason)));
+            // Older releases know only EXHAUSTED, which does not say that the queue had a dead-letter exchange.
+            int code = deliveryCounter.isAlwaysReplicated() ? REASONS.lastIndexOf(reason) : REASONS.indexOf(reason);
+            deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED + code));
         }
         deps.deadLetterSink().onDeadLettered(reason);
         enqueue(epoch, index);
@@ -120,14 +129,18 @@ final class PendingDeadLetters implements DeadLetterStore {
         }
     }
 
-    /** Applies the state from a backup or the active cluster. Returns false if that makes no dead letter here. */
+    /** Applies the state from a backup or the active cluster. Returns false if the message does not become pending. */
     boolean restore(MessageId id, RequeueState stored) {
         if (!stored.isDeadLetter() || !settings.hasDeadLetterExchange()) {
             return false;
         }
         if (readySet.take(id.epoch(), id.index())) {
             deliveryCounter.set(id.epoch(), id.index(), stored);
-            enqueue(id.epoch(), id.index());
+            if (isServing) {
+                enqueue(id.epoch(), id.index());
+            } else {
+                hasUnlisted |= live.setDeadLetter(id.epoch(), id.index(), true);
+            }
         }
         return true;
     }
@@ -144,6 +157,15 @@ final class PendingDeadLetters implements DeadLetterStore {
     }
 
     void sendWaiting() {
+        if (hasUnlisted) {
+            hasUnlisted = false;
+            state.requeueCounts().forEach((epoch, index, stored) -> {
+                MessageId id = new MessageId(epoch, index);
+                if (live.isDeadLetter(id)) {
+                    forwarder().add(id);
+                }
+            });
+        }
         if (forwarder != null) {
             forwarder.sendWaiting();
         }

@@ -167,7 +167,7 @@ public final class QueueLeader {
         if (!settings.mayRefusePublishes() || remover.fits(message, 0) || loop.makeRoomFor(message)) {
             return append(message, publishId, floor, isResent, remover.computeDeadline(message));
         }
-        return settings.deadLettersRefused() ? deadLetterRefused(message, publishId, isResent) : null;
+        return settings.isDeadLetteringRefused() ? deadLetterRefused(message, publishId, isResent) : null;
     }
 
     /**
@@ -176,7 +176,8 @@ public final class QueueLeader {
      */
     private @Nullable MessageId deadLetterRefused(Message message, @Nullable PublishId publishId, boolean isResent) {
         PublishId origin = publishId != null && publishId.node() == PublishId.DEAD_LETTER_NODE ? publishId : null;
-        MessageId id = log.append(new QueueEvent.Published(message.withPublishId(origin), origin, 0, isResent));
+        MessageId id = log.append(new QueueEvent.Published(
+                message.withPublishId(origin), origin, 0, isResent, 0, remover.computeDeadline(message)));
         readySet.take(id.epoch(), id.index());
         deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
         scheduleTurn();
@@ -185,7 +186,7 @@ public final class QueueLeader {
 
     /** Whether a refused publish takes memory, as a dead letter. */
     public boolean storesRefusedPublishes() {
-        return settings.deadLettersRefused();
+        return settings.isDeadLetteringRefused();
     }
 
     /** Appends a message that an operator restores, even if the queue is full, and marks it as redelivered. */
@@ -227,6 +228,7 @@ public final class QueueLeader {
                 keys.newKey(message),
                 acceptTimes.sample(message)));
         components.counters.published++;
+        remover.onPublished(id, deadline);
         loop.onPublished(id);
         return id;
     }

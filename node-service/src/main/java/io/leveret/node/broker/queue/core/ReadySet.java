@@ -4,7 +4,9 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,21 +205,25 @@ final class ReadySet {
         return live.readyBytes();
     }
 
-    /** Returns the total body size of the next ready messages in delivery order. Takes linear time. */
-    long bytesOfFirst(long count) {
-        if (count >= count()) {
-            return bytes();
-        }
-        long bytes = 0;
-        long remaining = count;
+    /** Ready messages in delivery order, and the total body size of those before them. */
+    record Slice(long skippedBytes, List<MessageId> ids) {}
+
+    /** Returns up to {@code maxCount} ready messages after the first {@code offset}. Takes time linear in both. */
+    Slice slice(long offset, int maxCount) {
+        long skippedBytes = 0;
+        long remaining = offset + maxCount;
+        List<MessageId> ids = new ArrayList<>();
         MessageCursor next = new MessageCursor();
         for (int priority = live.topPriority(); priority >= 0 && remaining > 0; priority--) {
             for (next.moveTo(cursor(priority)); remaining > 0 && live.findReady(next); live.skip(next)) {
-                bytes += live.chunkAt(next).bodyBytes(next.slot);
-                remaining--;
+                if (remaining-- > maxCount) {
+                    skippedBytes += live.chunkAt(next).bodyBytes(next.slot);
+                } else {
+                    ids.add(next.id());
+                }
             }
         }
-        return bytes;
+        return new Slice(skippedBytes, ids);
     }
 
     /** Returns the number of ready and retrying messages, to which the length limits apply. */

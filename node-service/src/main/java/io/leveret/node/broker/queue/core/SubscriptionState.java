@@ -166,7 +166,7 @@ final class SubscriptionState implements LeaderSubscription {
      * Returns how many more messages the client's prefetch allows, regardless of the broker's windows and buffers. A
      * client without a prefetch has unlimited credit as long as it keeps up with its socket.
      */
-    int credit() {
+    int credit(boolean mayBeUnlimited) {
         // Without a channel prefetch, another node pauses its consumer only for a full socket.
         boolean isWithheld = isPaused && (maxUnsettled > 0 || !subscriber.isRemote());
         if (!isOpen || !isActive || options.isPassive() || isWithheld) {
@@ -174,7 +174,9 @@ final class SubscriptionState implements LeaderSubscription {
         }
         int prefetch = options.prefetch() == 0 || options.isNoAck() ? Integer.MAX_VALUE : options.prefetch();
         int limit = maxUnsettled == 0 ? prefetch : Math.min(prefetch, maxUnsettled);
-        return limit == Integer.MAX_VALUE && !isClientReading() ? 0 : Math.max(0, limit - unsettled.count());
+        return limit == Integer.MAX_VALUE && !(mayBeUnlimited && isClientReading())
+                ? 0
+                : Math.max(0, limit - unsettled.count());
     }
 
     boolean isClientReading() {

@@ -66,6 +66,50 @@ class ConsumerCreditTest {
     }
 
     @Test
+    void creditProtectsTheOldestMessages() {
+        queue.configure(Map.of("x-max-length", 1));
+        Client client = queue.consume(2);
+        client.isWritable = false;
+        publish(5);
+        client.isWritable = true;
+        queue.inside(client.subscription::resume);
+        assertThat(client.got).containsExactly("1:0", "2:1");
+        assertThat(queue.consume(0).got).containsExactly("1:4");
+    }
+
+    @Test
+    void positiveTtlAppliesDespiteCredit() {
+        queue.configure(Map.of("x-message-ttl", 100));
+        queue.consume(10).isWritable = false;
+        publish(5);
+        queue.loop.advanceMillis(1_200);
+        assertThat(queue.state.live().count()).isZero();
+    }
+
+    @Test
+    void sustainedOverloadDoesNotSuspendTheLimit() {
+        queue.configure(Map.of("x-max-length", 10));
+        queue.consume(0);
+        queue.memory.addBacklog(1L << 40);
+        queue.publish("x".repeat(2 << 20));
+        publish(100);
+        assertThat(queue.state.live().count()).isEqualTo(101);
+        queue.loop.advanceMillis(61_000);
+        publish(1);
+        assertThat(queue.state.live().count()).isEqualTo(10);
+        assertThat(queue.state.live().readyCount())
+                .as("delivered once the large head is gone")
+                .isZero();
+    }
+
+    @Test
+    void expiredMessagesOfTheSameBatchDoNotFillTheQueue() {
+        queue.configure(Map.of("x-message-ttl", 0, "x-max-length", 1, "x-overflow", "reject-publish"));
+        publish(5);
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1..5], reason=EXPIRED]");
+    }
+
+    @Test
     void getFindsTheMessageBehindManyExpiredOnes() {
         queue.publish("first");
         queue.configure(Map.of("x-message-ttl", 1));

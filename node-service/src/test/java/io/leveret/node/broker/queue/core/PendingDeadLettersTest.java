@@ -31,6 +31,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SecureRandomness;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -278,6 +279,42 @@ class PendingDeadLettersTest {
         source.inside(() -> source.leader.restore(saved, new PublishId(0, 1, 1, 1)));
         assertThat(client.got).isEmpty();
         assertThat(bodies(target)).containsExactly("a");
+    }
+
+    @Test
+    void copiedDeadLetterLeavesAfterPromotion() {
+        StoredQueue target = declare("q", Map.of());
+        source.inside(source.leader::stopServing);
+        source.publish("a");
+        source.inside(() -> source.leader.restoreRequeues(source.state.live().ids(), new RequeueState(0, 2)));
+        assertThat(target.messages).isEmpty();
+        source.inside(source.leader::startServing);
+        assertThat(bodies(target)).containsExactly("a");
+    }
+
+    @Test
+    void exhaustedMessageOutlivesItsPolicyAndLeader() {
+        configure(
+                Map.of("dead-letter-strategy", "at-least-once", "delayed-retry-type", "disabled", "delivery-limit", 0));
+        source.inside(() -> source.leader.setReplicatingDeadLetters(true));
+        source.publish("a");
+        Client client = source.consume(1);
+        source.inside(() -> client.subscription.settle(1, 1, Settlement.REQUEUE));
+        definitions.agree(new DefinitionChange.DeletePolicy(VHOST, "p"));
+        source.failOver(QueueSettings.of(Map.of("x-queue-type", "quorum", "x-delivery-limit", 0), Map.of()));
+        elapse();
+        assertThat(pending()).isOne();
+    }
+
+    @Test
+    void newRouteEndsThePauseAfterALargeSweep() {
+        configure(AT_LEAST_ONCE);
+        expire(Collections.nCopies(20, "x".repeat(1 << 20)), "later");
+        declare("unrelated", Map.of());
+        source.loop.advanceMillis(1_000);
+        StoredQueue later = declare("later", Map.of());
+        source.loop.advanceMillis(1_500);
+        assertThat(later.messages).hasSize(20);
     }
 
     @Test
