@@ -103,12 +103,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.incompleteEpoch = context.recoveredPromotions.takeIncompleteEpoch(placement);
         Inheritance inheritance = inherit(placement);
         this.isPlanned = inheritance.isPlanned();
-        this.core = new LeaderCore(
-                state,
-                placement,
-                policy.replication(),
-                this,
-                new LeaderProposals(replica.incarnation(), replica.executor(), context));
+        LeaderProposals proposals = new LeaderProposals(replica.incarnation(), replica.executor(), context);
+        this.core = new LeaderCore(state, placement, policy.replication(), this, proposals);
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
