@@ -1,6 +1,6 @@
 package io.leveret.node.broker.queue;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -10,7 +10,7 @@ import java.util.Set;
 public final class PublishTargets {
     private static final int MIN_PRUNE_THRESHOLD = 16;
 
-    private final Set<QueueHandle> queues = new HashSet<>();
+    private final Set<QueueHandle> queues = new LinkedHashSet<>();
     private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
     public void add(QueueHandle queue) {
