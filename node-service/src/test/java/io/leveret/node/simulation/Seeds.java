@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * number, {@code -DPREFIX.from} makes them consecutive, and {@code -DPREFIX.seed} runs one with a trace.
  */
 public record Seeds(Class<?> test, String prefix, int usualRounds) {
-    boolean isTraced() {
+    public boolean isTraced() {
         return Long.getLong(prefix + ".seed") != null;
     }
 

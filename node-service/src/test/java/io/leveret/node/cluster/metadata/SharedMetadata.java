@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -38,7 +39,25 @@ public final class SharedMetadata {
 
     /** The store of one node. A node that restarts gets a new store, with the same storeId. */
     public synchronized Node node(NodeName name, long boot, UUID storeId) {
-        Node node = new Node(name, boot, storeId, image);
+        // After a close, further changes are silently dropped.
+        Executor applying = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> {
+                    Thread thread = new Thread(task, "metadata-" + name);
+                    thread.setDaemon(true);
+                    return thread;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
+        return node(name, boot, storeId, applying);
+    }
+
+    /** Creates a store that applies the log on the given serial executor. */
+    public synchronized Node node(NodeName name, long boot, UUID storeId, Executor applying) {
+        Node node = new Node(name, boot, storeId, image, applying);
         nodes.add(node);
         return node;
     }
@@ -74,7 +93,7 @@ public final class SharedMetadata {
         private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
         private final List<DefinitionsListener> definitionsListeners = new CopyOnWriteArrayList<>();
         private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
-        private final ExecutorService applying;
+        private final Executor applying;
         private final ChangeProposer changes;
         private volatile ClusterImage applied;
         private volatile CompletableFuture<Boolean> lease = CompletableFuture.completedFuture(true);
@@ -82,24 +101,12 @@ public final class SharedMetadata {
         private volatile boolean isClosed;
         private volatile boolean hasMajority = true;
 
-        private Node(NodeName name, long boot, UUID storeId, ClusterImage image) {
+        private Node(NodeName name, long boot, UUID storeId, ClusterImage image, Executor applying) {
             this.name = name;
             this.boot = boot;
             this.storeId = storeId;
             this.applied = image;
-            // After a close, further changes are silently dropped.
-            this.applying = new ThreadPoolExecutor(
-                    1,
-                    1,
-                    0,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    task -> {
-                        Thread thread = new Thread(task, "metadata-" + name);
-                        thread.setDaemon(true);
-                        return thread;
-                    },
-                    new ThreadPoolExecutor.DiscardPolicy());
+            this.applying = applying;
             this.changes = new ChangeProposer(
                     this, (newest, declare, asked) -> List.of(home(declare)), (command, author) -> propose(command));
         }
@@ -269,7 +276,9 @@ public final class SharedMetadata {
             synchronized (SharedMetadata.this) {
                 nodes.remove(this);
             }
-            applying.shutdown();
+            if (applying instanceof ExecutorService service) {
+                service.shutdown();
+            }
         }
     }
 }
