@@ -190,15 +190,14 @@ class BrokenLineTest {
             new Line(
                     "messages expire too early",
                     "broker/queue/core/MessageRemover.java",
-                    "                && readySet.deadline() <= clock.currentTimeMillis()\n"
-                            + "                && !(isBeforeDelivery",
-                    "                && !(isBeforeDelivery",
+                    " && headExpiresAt(credit) <= clock.currentTimeMillis()",
+                    "",
                     18),
             new Line(
                     "one message too many is dropped",
                     "broker/queue/core/MessageRemover.java",
-                    "!settings.allows(readySet.queuedCount(), ",
-                    "!settings.allows(readySet.queuedCount() + 1, ",
+                    "!isWithinLimits(0, 0, credit)",
+                    "!isWithinLimits(1, 0, credit)",
                     5));
 
     /** Lines of claims, reservations and deduplication keys. */
@@ -206,8 +205,8 @@ class BrokenLineTest {
             new Line(
                     "a refused publish leaves its key",
                     "broker/queue/core/QueueLeader.java",
-                    "!tryMakeRoomFor(message)) {\n",
-                    "!tryMakeRoomFor(message)) {\n if (keys.newKey(message) != null) {"
+                    "remover.computeDeadline(message));\n        }\n",
+                    "remover.computeDeadline(message));\n }\n if (keys.newKey(message) != null) {"
                             + " log.append(new QueueEvent.KeyAdded(live.newest(1).isEmpty() ? MessageId.ZERO : live.newest(1).get(0).id(), keys.newKey(message))); }\n",
                     29),
             new Line(
