@@ -26,7 +26,7 @@ final class PendingHellos {
 
     /** Passes Hellos that match the placement to the leader, if it is not null, and drops those of older epochs. */
     void deliverTo(@Nullable LeaderCore leader, ReplicaSet placement) {
-        Map.copyOf(hellos).forEach((node, hello) -> {
+        new HashMap<>(hellos).forEach((node, hello) -> {
             if (hello.epoch() < placement.epoch()) {
                 hellos.remove(node);
             } else if (leader != null && hello.epoch() == placement.epoch() && matches(node, hello, placement)) {
