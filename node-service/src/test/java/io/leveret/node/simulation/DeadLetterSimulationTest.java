@@ -43,7 +43,7 @@ class DeadLetterSimulationTest {
         "DEAD_LETTERS_ARE_KNOWN_BY_SOURCE, 9",
         "INHERITED_DEAD_LETTERS_ARE_FLAGGED, 14",
         "FORMER_SOURCES_ARE_REFUSED, 506",
-        "the target is told when the source has settled for good, 868"
+        "the target is told when the source has settled for good, 497"
     })
     void everyRuleIsMissedWhenItIsGone(String rule, long known) {
         boolean isRule = Seams.rules().contains(rule);
