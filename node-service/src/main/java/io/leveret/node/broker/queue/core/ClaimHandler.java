@@ -1,7 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
-import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
@@ -33,18 +32,7 @@ final class ClaimHandler {
         this.isPlanned = deps.inheritance().isPlanned();
         IdRangeSet deliveredIds = deps.inheritance().deliveredIds();
         this.hasDeliveredMessages = deliveredIds == null ? live.count() > 0 : !deliveredIds.isEmpty();
-        this.deliveredCount = deliveredIds == null ? 0 : countWithoutDeadLetters(deliveredIds);
-    }
-
-    private long countWithoutDeadLetters(IdRangeSet ids) {
-        IdRangeSet present = live.filterPresent(ids);
-        long count = present.size();
-        for (int range = 0; range < present.rangeCount() && live.deadLetterCount() > 0; range++) {
-            for (long index = present.firstIndex(range); index <= present.lastIndex(range); index++) {
-                count -= live.isDeadLetter(new MessageId(present.epoch(range), index)) ? 1 : 0;
-            }
-        }
-        return count;
+        this.deliveredCount = deliveredIds == null ? 0 : readySet.countClaimable(deliveredIds);
     }
 
     void configure(Claims newMode) {

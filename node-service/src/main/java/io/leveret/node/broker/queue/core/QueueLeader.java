@@ -393,7 +393,8 @@ public final class QueueLeader {
         executor.assertInExecutor();
         components.deliveryCounter.flush();
         settleBatch.flush();
-        return readySet.deliveredIds();
+        // No leader delivers a replicated dead letter, and their ids can take tens of megabytes.
+        return readySet.deliveredIds(components.deliveryCounter.isAlwaysReplicated());
     }
 
     /** Removes all ready and retrying messages, and returns their number. */

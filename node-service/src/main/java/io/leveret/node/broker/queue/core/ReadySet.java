@@ -104,18 +104,32 @@ final class ReadySet {
     }
 
     /** Returns the ids of all messages that are unacked, or whose next delivery will be marked as redelivered. */
-    IdRangeSet deliveredIds() {
+    IdRangeSet deliveredIds(boolean skipsDeadLetters) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         while (live.find(cursor)) {
             LiveChunk chunk = live.chunkAt(cursor);
             boolean isUnacked = !chunk.isReady(cursor.slot);
-            if (isUnacked || chunk.hasFlag(cursor.slot, LiveMessage.REDELIVERED) || isInherited(cursor)) {
+            boolean isSkipped = skipsDeadLetters && chunk.hasFlag(cursor.slot, LiveMessage.DEAD_LETTER);
+            if (!isSkipped
+                    && (isUnacked || chunk.hasFlag(cursor.slot, LiveMessage.REDELIVERED) || isInherited(cursor))) {
                 builder.add(cursor.epoch, cursor.index);
             }
             live.skip(cursor);
         }
         return builder.build();
+    }
+
+    /** Returns how many of these messages are in the queue, and not pending dead letters. */
+    long countClaimable(IdRangeSet ids) {
+        long count = 0;
+        for (MessageCursor cursor = new MessageCursor(); live.find(cursor); live.skip(cursor)) {
+            if (!live.chunkAt(cursor).hasFlag(cursor.slot, LiveMessage.DEAD_LETTER)
+                    && ids.contains(cursor.epoch, cursor.index)) {
+                count++;
+            }
+        }
+        return count;
     }
 
     /** Marks the first message as unacked. Returns whether its body was read from disk and is now evicted again. */

@@ -486,7 +486,10 @@ public final class ReplicaState {
         dedupe.retainPrevious(previous, live::contains);
         forgetDuplicates(previous.duplicateIds().minus(dedupe.duplicateIds()));
         queue.setAuxiliary(cut.auxiliary().copy());
-        queue.invalidateAcceptTimes(live.ids().minus(epochEnds.ids()));
+        IdRangeSet.range(MessageId.ZERO, MessageId.LAST)
+                .minus(epochEnds.ids())
+                .forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> queue.invalidateAcceptTimes(
+                        live.ids(new MessageId(fromEpoch, fromIndex), new MessageId(toEpoch, toIndex))));
         end = cut.end();
         baseEnd = end;
         lastMove = null;
