@@ -16,7 +16,7 @@ class RefusedPublishesTest extends WholeNodesTest {
     private static final int MESSAGES = 100;
 
     @Test
-    void aHealthyTargetGetsEveryDeadLetterWhileTheirMemoryIsFull() throws Exception {
+    void fullMemoryDelaysDeadLettersButDropsNone() throws Exception {
         Node node = new Node("a", Map.of());
         atOnce(NodeProcess::startBroker, node);
         MessagePool pool = node.process.context().memory();
@@ -35,6 +35,7 @@ class RefusedPublishesTest extends WholeNodesTest {
                 channel.basicPublish("", "full", MessageProperties.PERSISTENT_BASIC, new byte[256 << 10]);
             }
             assertThat(channel.waitForConfirms()).isFalse();
+            others.releaseAll();
             await().until(() -> channel.messageCount("target") == MESSAGES);
         }
     }

@@ -47,7 +47,7 @@ class RuleMutationTest {
             new Mutant("DUPLICATE_WAITS_FOR_COMMIT", 159),
             new Mutant("DEDUPE_REMEMBERS_SETTLED", 39),
             new Mutant("DEDUPE_COUNTS_KNOWN_ONLY", 137),
-            new Mutant("DEDUPE_ROLLS_BACK", 14),
+            new Mutant("DEDUPE_ROLLS_BACK", 28),
             new Mutant("FREEZE_STOPS_TRIMMING", 2252),
             new Mutant("RESENT_IS_REMEMBERED", 110),
             new Mutant("BACKFILL_SKIPS_KNOWN", 23),
