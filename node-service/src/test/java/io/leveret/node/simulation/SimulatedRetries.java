@@ -27,12 +27,16 @@ final class SimulatedRetries {
     /** A message in one incarnation of the queue. */
     private record Key(long incarnation, MessageId id) {}
 
-    private record Appended(long incarnation, MessageId id, QueueEvent.Requeued event) {}
+    private record Appended(long incarnation, MessageId id, QueueEvent.Requeued event) {
+        Appended limitedTo(long millis) {
+            return new Appended(incarnation, id, new QueueEvent.Requeued(event.ids(), limit(event.state(), millis)));
+        }
+    }
 
     /** A requeue that was on all needed disks in the given epoch. */
     private record Durable(long epoch, RequeueState state) {
         Durable limitedTo(long millis) {
-            return new Durable(epoch, new RequeueState(state.count(), Math.min(millis, state.dueAtMillis())));
+            return new Durable(epoch, limit(state, millis));
         }
     }
 
@@ -96,6 +100,10 @@ final class SimulatedRetries {
         return random.nextBoolean();
     }
 
+    private static RequeueState limit(RequeueState state, long millis) {
+        return new RequeueState(state.count(), Math.min(millis, state.dueAtMillis()));
+    }
+
     private static long now(SimulatedReplica leader) {
         return leader.node.executor.currentTimeMillis();
     }
@@ -116,6 +124,8 @@ final class SimulatedRetries {
     void onLeading(SimulatedReplica leader) {
         long limit = now(leader) + retry.maxMillis();
         durable.replaceAll((key, known) -> known.limitedTo(limit));
+        // The former leader may learn only later that an inherited requeue is durable.
+        notDurable.replaceAll(each -> Seams.has(leader.state, each.id) ? each.limitedTo(limit) : each);
         leader.queue.setRecordingAge(true);
         applyPause(leader);
     }
