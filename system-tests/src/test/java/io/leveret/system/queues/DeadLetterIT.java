@@ -143,6 +143,28 @@ class DeadLetterIT {
         awaitReady("archive", 20);
     }
 
+    @Test
+    void shovelRetriesOnlyWhereADeletedQueueLackedTheMessage() throws Exception {
+        declare(1, "source", Map.of());
+        declare(2, "healthy", Map.of());
+        declare(3, "full", Map.of("x-max-length", 0, "x-overflow", "reject-publish"));
+        channel.queueBind("healthy", "amq.fanout", "");
+        channel.queueBind("full", "amq.fanout", "");
+        publish("", "source", PERSISTENT, 1);
+        String path = "/api/parameters/shovel/%2F/fanout";
+        cluster.api("PUT", path, """
+                {"value":{"src-uri":"amqp://","src-queue":"source","dest-uri":"amqp://","dest-exchange":"amq.fanout"}}""");
+        awaitReady("healthy", 1);
+        declare(3, "replacement", Map.of());
+        channel.queueBind("replacement", "amq.fanout", "");
+        channel.queueDelete("full");
+        awaitReady("replacement", 1);
+        await().until(() ->
+                cluster.get("/api/queues/%2F/source").path("messages").asLong(-1) == 0);
+        assertThat(channel.messageCount("healthy")).isOne();
+        cluster.api("DELETE", path, "");
+    }
+
     private void move(String queue, String options) throws Exception {
         String path = "/api/queues/%2F/" + queue + "/moves";
         assertThat(cluster.api("POST", path, "{\"action\":\"move\",\"destination\":\"first\"" + options + "}")
