@@ -46,7 +46,7 @@ interface LeaderSession {
     /** Closes the session. The leader requeues unsettled deliveries. */
     void close();
 
-    /** Closes the session with a leader that has been replaced, which must not count its deliveries as requeued. */
+    /** Closes the session without requeueing its deliveries, because the leader was replaced or the queue deleted. */
     void abort();
 
     /** Notifies the leader that the consumer is about to be closed only because its node lost the Raft majority. */

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class OriginSubscription implements Subscription, LeaderSessionListener {
     /** Connects subscriptions to leaders. Called on the subscriber's executor. */
     interface Owner {
+        /** Whether the session's leader understands {@link LeaderSession#abort}. */
+        boolean supportsAbort(LeaderSession session);
+
         /** Reconnects after a short delay. Used when a session ends but the metadata shows the same leader. */
         void retry(OriginSubscription subscription);
 
@@ -258,7 +261,10 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         state = State.ENDED;
         idRequest.complete(null);
         session = null;
-        if (lastSession != null) {
+        if (lastSession != null && route.isDeleted() && owner.supportsAbort(lastSession)) {
+            // The leader may not know of the deletion yet, and would redeliver or dead-letter requeued messages.
+            lastSession.abort();
+        } else if (lastSession != null) {
             lastSession.close();
         }
         owner.remove(this);

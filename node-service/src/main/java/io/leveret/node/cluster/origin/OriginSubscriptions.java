@@ -81,6 +81,11 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         subscriptions.forEach(sub -> sub.subscriber().executor().execute(() -> connect(sub)));
     }
 
+    @Override
+    public boolean supportsAbort(LeaderSession session) {
+        return !session.isRemote() || new FeatureFlags(context.store.cluster()).isEnabled(Feature.CONSUMER_CLAIMS);
+    }
+
     void onQueueDeleted() {
         subscriptions.forEach(sub -> sub.subscriber().executor().execute(sub::onQueueDeleted));
     }

@@ -10,6 +10,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.runtime.HeldTimers;
 import io.leveret.node.runtime.SerialExecutor;
@@ -67,6 +68,33 @@ class QueueEndsTest {
                 cluster.awaitHeld(all, "q", "a", "b");
                 cluster.node(leader).majority(true);
                 await().untilAsserted(() -> assertThat(publisher.confirmed).hasSize(50));
+            }
+        }
+    }
+
+    @Test
+    void deletionDoesNotRequeueAtALeaderThatLearnsOfItLate() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            cluster.enable(Feature.CONSUMER_CLAIMS);
+            cluster.declare("q", "a");
+            TestSubscriber consumer = cluster.node("b").subscriber("q", 0).start(1);
+            cluster.node("a").publisher("q", 0).publish(1, "m", true);
+            await().until(() -> consumer.deliveries.size() == 1);
+            CompletableFuture<Void> informed = new CompletableFuture<>();
+            cluster.node("a").hearNothingUntil(informed);
+            try {
+                cluster.metadata.apply(
+                        new ClusterCommand.Delete(List.of(cluster.placement("q").incarnation())));
+                await().until(() -> open(cluster) == 0);
+                assertThat(cluster.node("a")
+                                .queue("q")
+                                .counts()
+                                .toCompletableFuture()
+                                .join()
+                                .unacked())
+                        .isOne();
+            } finally {
+                informed.complete(null);
             }
         }
     }
