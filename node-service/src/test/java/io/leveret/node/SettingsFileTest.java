@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,7 +104,9 @@ class SettingsFileTest {
     @Test
     void noShellHasTheFileInItsArguments() throws Exception {
         Path arguments = directory.resolve("arguments");
-        String text = "LEVERET_SECRET=clover\ncat /proc/$$/cmdline >>'" + arguments + "'\n";
+        // Minimal Linux systems have no ps.
+        String printArguments = OS.LINUX.isCurrentOs() ? "cat /proc/$$/cmdline" : "ps -ww -o args= -p $$";
+        String text = "LEVERET_SECRET=clover\n" + printArguments + " >>'" + arguments + "'\n";
 
         assertThat(readBoth(text.getBytes(UTF_8))).containsOnly(new Result(0, "clover\n"));
         assertThat(Files.readString(arguments)).contains("settings_names").doesNotContain("clover");

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,6 +89,33 @@ class TestPlanTest {
         assertThat(plan.includesMethod("HttpToolsIT", "any")).isTrue();
         assertThat(plan.includesMethod("HttpToolsIT", "nagiosChecksTheCluster")).isFalse();
         assertThat(plan.includesFactory("FaultInjectionIT", "any")).isFalse();
+    }
+
+    /** macOS has neither /proc nor a second loopback address, and a source download needs no git. */
+    @Test
+    void shortTestsArePortable() throws IOException {
+        Pattern otherLoopback = Pattern.compile("\\b127\\.0\\.(?!0\\.[01]\\b)\\d+\\.\\d");
+        List<String> violations = new ArrayList<>();
+        for (String file : FILES) {
+            String name = Path.of(file).getFileName().toString().replace(".java", "");
+            if (!file.matches(".*(Test|IT)\\.java")
+                    || !FILE.rowsOfClass(name).isEmpty()
+                    || name.equals(getClass().getSimpleName())) {
+                continue;
+            }
+            String source = Files.readString(CHECKOUT.resolve(file));
+            boolean opensSockets = source.contains("Socket(") || source.contains("FreePorts");
+            if (opensSockets && otherLoopback.matcher(source).find()) {
+                violations.add(name + " uses a second loopback address");
+            }
+            if (source.contains("/proc/") && !source.contains("OS.LINUX")) {
+                violations.add(name + " reads /proc");
+            }
+            if (source.contains("\"git\"")) {
+                violations.add(name + " runs git");
+            }
+        }
+        assertThat(violations).as("tests that need a row in test-plan.txt").isEmpty();
     }
 
     @Test

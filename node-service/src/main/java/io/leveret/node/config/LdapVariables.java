@@ -58,9 +58,11 @@ final class LdapVariables {
 
     private ServerSettings serverSettings() {
         List<String> hosts = hosts();
+        int port = parse(PORT + ": ", () -> Values.number("number", env.string(PORT, "389"), 1, Values.PORT_MAX));
         return new ServerSettings(
-                hosts,
-                parse(PORT + ": ", () -> Values.number("number", env.string(PORT, "389"), 1, Values.PORT_MAX)),
+                hosts.stream()
+                        .map(host -> new ServerSettings.Endpoint(host, port))
+                        .toList(),
                 tls(),
                 timeout(hosts.size()),
                 Duration.ofMillis(

@@ -30,6 +30,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +46,8 @@ class ClientConnectionContractTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int MAX_CONNECTIONS = 2;
     private static final String QUEUE = "q";
-    private static final String BALANCER = "127.0.0.9";
+    /** The PROXY protocol header with which a proxy connects on its own behalf. */
+    private static final String LOCAL_PROXY_HEADER = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
 
     private final int port = FreePorts.choose(1).get(0);
     private final List<Socket> sockets = new ArrayList<>();
@@ -237,28 +239,36 @@ class ClientConnectionContractTest {
     void healthChecksLeaveNoTrace(Listener on) throws Exception {
         start(on);
 
-        assertHealthChecksLeaveNoTrace("");
+        assertHealthChecksLeaveNoTrace();
     }
 
     @ParameterizedTest
     @EnumSource
     void healthChecksWithTheProxyProtocolLeaveNoTrace(Listener on) throws Exception {
-        proxies = new Networks(BALANCER);
+        proxies = new Networks(LOOPBACK.getHostAddress());
         start(on);
 
-        assertHealthChecksLeaveNoTrace("\r\n\r\n\0\r\nQUIT\n \0\0\0");
+        assertHealthChecksLeaveNoTrace();
     }
 
-    private void assertHealthChecksLeaveNoTrace(String proxyHeader) throws Exception {
+    private void assertHealthChecksLeaveNoTrace() throws Exception {
         try (LoggedLines log = new LoggedLines()) {
+            Set<Integer> checkPorts = new HashSet<>();
             for (HealthCheck check : HealthCheck.values()) {
-                runHealthCheck(check, proxyHeader).close();
-                reset(runHealthCheck(check, proxyHeader));
+                try (Socket closed = runHealthCheck(check)) {
+                    checkPorts.add(closed.getLocalPort());
+                }
+                Socket aborted = runHealthCheck(check);
+                checkPorts.add(aborted.getLocalPort());
+                reset(aborted);
             }
             open(0); // one client on each event loop, which has then handled the checks
             open(0);
 
-            assertThat(log.has(BALANCER + ":")).as("a health check is logged").isFalse();
+            sockets.forEach(client -> checkPorts.remove(client.getLocalPort())); // a client may reuse a check's port
+            assertThat(checkPorts)
+                    .as("source ports of health checks")
+                    .noneMatch(source -> log.has(LOOPBACK.getHostAddress() + ":" + source));
             // Events come only from logins and registered connections.
             assertThat(registry.churn()).isEqualTo(new ConnectionRegistry.Churn(2, 0, 2, 0));
             assertThat(broker.authenticator.attempts().protocols()).allMatch(row -> row.failed() == 0);
@@ -273,11 +283,11 @@ class ClientConnectionContractTest {
         PROTOCOL_HEADER
     }
 
-    private Socket runHealthCheck(HealthCheck lastStep, String proxyHeader) throws IOException {
-        Socket tcp = new Socket(LOOPBACK, port, InetAddress.getByName(BALANCER), 0);
+    private Socket runHealthCheck(HealthCheck lastStep) throws IOException {
+        Socket tcp = new Socket(LOOPBACK, port);
         tcp.setSoTimeout(60_000);
         if (lastStep != HealthCheck.TCP_CONNECT) {
-            tcp.getOutputStream().write(proxyHeader.getBytes(StandardCharsets.US_ASCII));
+            sendProxyHeaderIfRequired(tcp);
         }
         Socket socket = tcp;
         if (listener.usesTls && (lastStep == HealthCheck.TLS_HANDSHAKE || lastStep == HealthCheck.PROTOCOL_HEADER)) {
@@ -332,12 +342,19 @@ class ClientConnectionContractTest {
         Socket socket = new Socket(LOOPBACK, port);
         socket.setSoTimeout(60_000);
         sockets.add(socket);
+        sendProxyHeaderIfRequired(socket);
         if (listener.usesTls) {
             socket = wrapInTls(socket);
         }
         return listener.isAmqp()
                 ? new Amqp(new RawClient(socket))
                 : new Stomp(new StompClient(listener.isWebSocket() ? new WebSocketTunnel(socket, "/ws") : socket));
+    }
+
+    private void sendProxyHeaderIfRequired(Socket tcp) throws IOException {
+        if (proxies != null) {
+            tcp.getOutputStream().write(LOCAL_PROXY_HEADER.getBytes(StandardCharsets.US_ASCII));
+        }
     }
 
     private SSLSocket wrapInTls(Socket tcp) throws IOException {

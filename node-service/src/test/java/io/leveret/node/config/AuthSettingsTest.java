@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.ldap.LdapSettings;
+import io.leveret.node.broker.auth.ldap.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,10 @@ class AuthSettingsTest {
         String servers = IntStream.rangeClosed(2, 20)
                 .mapToObj(i -> "auth_ldap.servers." + i + " = 127.0.0." + i)
                 .collect(Collectors.joining("\n"));
-        assertThat(ldap(servers, "").servers().hosts()).hasSize(16).startsWith("localhost");
+        assertThat(ldap(servers, "").servers().endpoints())
+                .map(ServerSettings.Endpoint::host)
+                .hasSize(16)
+                .startsWith("localhost");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.leveret.node.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
@@ -22,12 +23,16 @@ import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.LoginRequest;
 import io.leveret.node.broker.auth.LoginResult;
+import io.leveret.node.broker.auth.ldap.LdapSettings;
+import io.leveret.node.broker.auth.ldap.ServerSettings;
+import io.leveret.node.broker.auth.ldap.ServerSettings.Endpoint;
 import io.leveret.node.runtime.SettingsRedactor;
 import io.leveret.testing.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +73,7 @@ class LdapLoginTest {
     private Path directory;
 
     private final int port = FreePorts.choose(1).get(0);
+    private final int secondPort = FreePorts.choose(1).get(0);
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<String> notes = new CopyOnWriteArrayList<>();
     private final AtomicLong now = new AtomicLong();
@@ -84,8 +90,8 @@ class LdapLoginTest {
         private volatile long lastConnection;
         private volatile ResultCode searchError;
 
-        Server(String host) throws Exception {
-            this(InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getByName(host), port, null));
+        Server(int listenPort) throws Exception {
+            this(InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getLoopbackAddress(), listenPort, null));
         }
 
         Server(InMemoryListenerConfig listener) throws Exception {
@@ -152,6 +158,23 @@ class LdapLoginTest {
         opened.add(backend);
     }
 
+    /** Gives the second server its own port, because macOS has only 127.0.0.1, for which 127.1 is another name. */
+    private void openWithTwoServers(String conf, String terms) throws IOException {
+        LdapSettings settings =
+                LdapVariables.read(new EnvironmentSettings(variables(conf + "\nauth_ldap.servers.2 = 127.1", terms)));
+        ServerSettings servers = settings.servers();
+        Endpoint first = new Endpoint("127.0.0.1", port);
+        assertThat(servers.endpoints()).containsExactly(first, new Endpoint("127.1", port));
+        ServerSettings moved = new ServerSettings(
+                List.of(first, new Endpoint("127.1", secondPort)),
+                servers.tls(),
+                servers.timeout(),
+                servers.idleTimeout(),
+                servers.poolSize());
+        backend = new LdapSettings(moved, settings.logins(), settings.queries()).open(now::get);
+        opened.add(backend);
+    }
+
     private static <T> T result(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().join();
@@ -192,7 +215,7 @@ class LdapLoginTest {
 
     @Test
     void aPatternGivesTheDnAndGroupsTheTags() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         open(PATTERN, """
                 {tag_queries, [{administrator, {in_group, "cn=admins,o=test"}}, {monitoring, {in_group, "cn=gone,o=test"}},
                                {management, {constant, true}}]}""");
@@ -211,7 +234,7 @@ class LdapLoginTest {
 
     @Test
     void whatAServerCouldTakeForAnonymousIsRefusedWithoutABind() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open("", "");
 
         expectRefusal(ANN, "", "the password is empty");
@@ -225,7 +248,7 @@ class LdapLoginTest {
 
     @Test
     void aServiceAccountSearchesAndStaysBound() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open("", SERVICE + "," + IN_GROUP);
 
         for (int i = 0; i < 3; i++) {
@@ -240,7 +263,7 @@ class LdapLoginTest {
 
     @Test
     void theUserSearchesAfterABindWithAnotherName() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         open("""
                 auth_ldap.user_bind_pattern = uid=${ad_user},o=${ad_domain}
                 auth_ldap.user_dn_pattern = ${ad_user}@${ad_domain}
@@ -255,7 +278,7 @@ class LdapLoginTest {
 
     @Test
     void aBoundConnectionServesOnlyItsUserAndNoLogin() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open(PATTERN, IN_GROUP);
         Account ann = account("ann", "ann-secret");
         server.changePassword(ANN);
@@ -271,7 +294,7 @@ class LdapLoginTest {
 
     @Test
     void tagQueriesGetTheVhostOfTheLogin() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         open(PATTERN, """
                 {tag_queries, [{policymaker, {in_group, "cn=${vhost},o=test"}},
                                {management, {'not', {equals, "${vhost}", "closed"}}}]}""");
@@ -284,7 +307,7 @@ class LdapLoginTest {
 
     @Test
     void tagsForTheWholeClusterDoNotDependOnTheVhost() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         open(PATTERN, """
                 {tag_queries, [{administrator, {in_group, "cn=${vhost},o=test"}},
                                {monitoring, {in_group, "cn=${vhost},o=test"}},
@@ -309,7 +332,7 @@ class LdapLoginTest {
 
     @Test
     void aFailingServiceAccountOrLookupIsAnOutage() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open("", SERVICE.replace("base, \"o=test", "base, \"ou=gone,o=test"));
         expectOutage("ann@test", "dn_lookup_base failed: no such object");
 
@@ -322,9 +345,9 @@ class LdapLoginTest {
     @ValueSource(strings = {"dn_lookup_bind", "other_bind"})
     void aWrongServicePasswordIsTriedOnceAMinuteAtOneServer(String setting) throws Exception {
         String service = "uid=service,o=test";
-        Server first = new Server("127.0.0.1");
-        Server second = new Server("127.0.0.2");
-        open("auth_ldap.servers.2 = 127.0.0.2", SERVICE + ", {" + setting + ", {\"" + service + "\", \"other\"}}");
+        Server first = new Server(port);
+        Server second = new Server(secondPort);
+        openWithTwoServers("", SERVICE + ", {" + setting + ", {\"" + service + "\", \"other\"}}");
         String reason = "the bind of auth_ldap." + setting + " failed: invalid credentials";
 
         for (int minute = 1; minute <= 2; minute++) {
@@ -346,7 +369,7 @@ class LdapLoginTest {
 
     @Test
     void theProbeFailsWhileTheBaseOfNestedGroupsIsMissing() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open("", SERVICE + """
                 , {group_lookup_base, "ou=groups,o=test"},
                 {tag_queries, [{management, {in_group_nested, "cn=admins,o=test"}}]}""");
@@ -359,7 +382,7 @@ class LdapLoginTest {
 
     @Test
     void aFailingSearchOfTheUserIsAnOutageButAnEmptyOneIsNot() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         String lookup = PATTERN + "auth_ldap.dn_lookup_attribute = mail\nauth_ldap.dn_lookup_base = ";
         open(lookup + "ou=gone,o=test", "");
         assertThatThrownBy(() -> logIn("ann", "ann-secret"))
@@ -379,7 +402,7 @@ class LdapLoginTest {
                 ResultCode.OPERATIONS_ERROR_INT_VALUE
             })
     void aQueryThatTheServerGivesUpOnIsAnOutage(int code) throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open(PATTERN, IN_GROUP + ", {tag_queries, [{administrator, {in_group, \"cn=admins,o=test\"}}]}");
         Account ann = account("ann", "ann-secret");
         server.searchError = ResultCode.valueOf(code);
@@ -392,7 +415,7 @@ class LdapLoginTest {
 
     @Test
     void anAttributeComesFromTheFirstEntryOfTheSubtreeThatHasIt() throws Exception {
-        new Server("127.0.0.1").directory.add("dn: cn=job," + ANN, "objectClass: top", "title: temp", "mail: job@test");
+        new Server(port).directory.add("dn: cn=job," + ANN, "objectClass: top", "title: temp", "mail: job@test");
         open(PATTERN, """
                 {tag_queries, [{administrator, {'not', {equals, {attribute, "${user_dn}", "title"}, "temp"}}},
                                {monitoring, {equals, {attribute, "${user_dn}", "mail"}, "job@test"}}]}""");
@@ -403,7 +426,7 @@ class LdapLoginTest {
 
     @Test
     void anErrorInsideNotInATagQueryRefusesTheLogin() throws Exception {
-        new Server("127.0.0.1");
+        new Server(port);
         open(PATTERN, "{tag_queries, [{administrator, {'not', {exists, \"cn=gone,o=test\"}}}]}");
 
         expectRefusal("ann", "ann-secret", "the tag administrator");
@@ -411,7 +434,7 @@ class LdapLoginTest {
 
     @Test
     void staleConnectionsAreReplacedWithinTheRequest() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open(PATTERN + IMPATIENT, "");
         awaitLogin();
 
@@ -436,9 +459,9 @@ class LdapLoginTest {
 
     @Test
     void aFrozenFirstServerCostsOneTimeoutAndReturnsAfterAProbe() throws Exception {
-        Server first = new Server("127.0.0.1");
-        Server second = new Server("127.0.0.2");
-        open(PATTERN + IMPATIENT + "auth_ldap.servers.2 = 127.0.0.2", "");
+        Server first = new Server(port);
+        Server second = new Server(secondPort);
+        openWithTwoServers(PATTERN + IMPATIENT, "");
         awaitLogin();
         result(backend.probe());
         first.isSilent = any -> true;
@@ -457,15 +480,18 @@ class LdapLoginTest {
 
     @Test
     void anOutageNamesEachServer() throws Exception {
-        new Server("127.0.0.1").isSilent = any -> true;
-        open(PATTERN + "auth_ldap.timeout = 300\nauth_ldap.servers.2 = 127.0.0.2", "");
+        new Server(port).isSilent = any -> true;
+        openWithTwoServers(PATTERN + "auth_ldap.timeout = 300", "");
 
-        expectOutage("ann", "timed out after 300 ms; 127.0.0.2:" + port + ": Connection refused");
+        // The operating system may translate "Connection refused".
+        String refused = catchIOException(() -> new Socket("127.0.0.1", secondPort).close())
+                .getMessage();
+        expectOutage("ann", "timed out after 300 ms; 127.1:" + secondPort + ": " + refused);
     }
 
     @Test
     void tooManyWaitingRequestsAreAnOutage() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         server.isSilent = any -> true;
         open(PATTERN + "auth_ldap.connection_pool_size = 1", "");
         for (int i = 0; i <= 4_096; i++) {
@@ -543,7 +569,7 @@ class LdapLoginTest {
 
     @Test
     void aServerWithoutStartTlsGetsNoPassword() throws Exception {
-        Server server = new Server("127.0.0.1");
+        Server server = new Server(port);
         open(PATTERN + "auth_ldap.use_starttls = true", "");
 
         expectOutage("ann", "127.0.0.1:" + port);

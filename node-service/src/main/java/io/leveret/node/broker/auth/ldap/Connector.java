@@ -35,10 +35,12 @@ final class Connector {
     }
 
     /** @throws ServerFailedException if the connection fails or the server's certificate is rejected */
-    Connection open(String host) {
+    Connection open(ServerSettings.Endpoint endpoint) {
+        String host = endpoint.host();
+        int port = endpoint.port();
         Socket rawSocket;
         try {
-            rawSocket = connect(selector.candidates(List.of(InetAddress.getAllByName(host))));
+            rawSocket = connect(selector.candidates(List.of(InetAddress.getAllByName(host))), port);
         } catch (IOException e) {
             throw new ServerFailedException(Causes.describe(e), false);
         }
@@ -50,10 +52,8 @@ final class Connector {
             ldap.setSocketFactory(new ConnectedSocketFactory(
                     tls == null || tls.isStartTls()
                             ? rawSocket
-                            : tls.client()
-                                    .socketFactory(tls.versions())
-                                    .createSocket(rawSocket, host, settings.port(), true)));
-            ldap.connect(host, rawSocket.getInetAddress(), settings.port(), timeoutMillis);
+                            : tls.client().socketFactory(tls.versions()).createSocket(rawSocket, host, port, true)));
+            ldap.connect(host, rawSocket.getInetAddress(), port, timeoutMillis);
             if (tls != null) {
                 establishTls(ldap, host, tls);
             }
@@ -70,13 +70,12 @@ final class Connector {
         selector.markFailed(address);
     }
 
-    private Socket connect(List<InetAddress> addresses) throws IOException {
+    private Socket connect(List<InetAddress> addresses, int port) throws IOException {
         for (int i = 0; ; i++) {
             Socket socket = new Socket();
             try {
                 socket.connect(
-                        new InetSocketAddress(addresses.get(i), settings.port()),
-                        Math.max(1, timeoutMillis / addresses.size()));
+                        new InetSocketAddress(addresses.get(i), port), Math.max(1, timeoutMillis / addresses.size()));
                 return socket;
             } catch (IOException e) {
                 socket.close();

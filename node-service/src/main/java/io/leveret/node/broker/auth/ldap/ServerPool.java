@@ -70,7 +70,7 @@ final class ServerPool implements AutoCloseable {
         this.clock = currentTimeMillis;
         this.connector = new Connector(settings);
         this.binder = new Binder(currentTimeMillis);
-        this.servers = settings.hosts().stream().map(Server::new).toList();
+        this.servers = settings.endpoints().stream().map(Server::new).toList();
         this.workers = new WorkerPool("ldap", settings.poolSize(), MAX_QUEUED);
     }
 
@@ -191,7 +191,7 @@ final class ServerPool implements AutoCloseable {
                 Identity identity,
                 LdapOperation<T> operation)
                 throws RejectedException {
-            Connection connection = idle == null ? connector.open(server.host) : idle.connection();
+            Connection connection = idle == null ? connector.open(server.endpoint) : idle.connection();
             long boundAt = idle == null ? clock.getAsLong() : idle.boundAt();
             boolean isUsable = false;
             boolean isRetained = false;
@@ -202,7 +202,7 @@ final class ServerPool implements AutoCloseable {
                 if (!isBound && purpose != Purpose.RETAINED_SEARCH) {
                     long startedAt = clock.getAsLong();
                     if (usesStoredPassword(purpose, identity)) {
-                        binder.bind(connection, server.host, identity);
+                        binder.bind(connection, server.endpoint.host(), identity);
                     } else {
                         connection.bind(identity);
                     }
@@ -240,7 +240,7 @@ final class ServerPool implements AutoCloseable {
 
     /** One server and its idle connections. Closing a connection does not block, so it is done under the lock. */
     private final class Server {
-        private final String host;
+        private final ServerSettings.Endpoint endpoint;
         /** Idle connections, most recently used first. */
         private final Deque<PooledConnection> idle = new ArrayDeque<>();
 
@@ -249,8 +249,8 @@ final class ServerPool implements AutoCloseable {
 
         private boolean hasFailed;
 
-        Server(String host) {
-            this.host = host;
+        Server(ServerSettings.Endpoint endpoint) {
+            this.endpoint = endpoint;
         }
 
         /** Takes an idle connection, preferably bound as this identity. Skips other service accounts. Null if none. */
@@ -328,7 +328,7 @@ final class ServerPool implements AutoCloseable {
 
         @Override
         public String toString() {
-            return host + ":" + settings.port();
+            return endpoint.host() + ":" + endpoint.port();
         }
     }
 }

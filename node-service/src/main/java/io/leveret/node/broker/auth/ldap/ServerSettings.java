@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection settings for the LDAP servers.
  *
- * @param hosts the servers, in the order in which they are tried
+ * @param endpoints the servers, in the order in which they are tried
  * @param tls null for plain LDAP
  * @param timeout the timeout of a single connect, bind or search
  * @param idleTimeout the time after which an unused connection is closed; zero disables pooling
  * @param poolSize the maximum number of concurrent requests, and of idle connections per server
  */
 public record ServerSettings(
-        List<String> hosts, int port, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
+        List<Endpoint> endpoints, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
 
     /**
      * Default total timeout of all attempts. It is short enough, even with {@link #TIMEOUT_MARGIN}, to report an outage
@@ -24,6 +24,9 @@ public record ServerSettings(
     private static final Duration DEFAULT_TOTAL_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
+
+    /** The address of a server. The host is resolved for each new connection. */
+    public record Endpoint(String host, int port) {}
 
     /** @param allowsWildcards whether a certificate for {@code *.example.com} is accepted */
     public record Tls(ClientTls client, boolean isStartTls, List<String> versions, boolean allowsWildcards) {}
@@ -34,7 +37,7 @@ public record ServerSettings(
 
     /** Returns the total timeout of a login or access check. */
     Duration overallTimeout() {
-        return timeout.multipliedBy(attempts(hosts.size())).plus(TIMEOUT_MARGIN);
+        return timeout.multipliedBy(attempts(endpoints.size())).plus(TIMEOUT_MARGIN);
     }
 
     /** Allows one attempt per server, plus one for a pooled connection that a firewall may have dropped. */
