@@ -1,13 +1,14 @@
 package io.leveret.node.sharedstorage;
 
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** Formats and parses file names that contain an epoch number. */
 final class EpochNames {
     private EpochNames() {}
 
     static String format(String prefix, long epoch) {
-        return String.format("%s%08d", prefix, epoch);
+        return String.format(Locale.ROOT, "%s%08d", prefix, epoch);
     }
 
     /** Returns the epoch in the file's name, or 0 if the name does not match. */

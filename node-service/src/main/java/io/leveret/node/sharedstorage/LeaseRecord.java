@@ -1,5 +1,6 @@
 package io.leveret.node.sharedstorage;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ record LeaseRecord(boolean isHeld, long renewals, long leaseMillis, String owner
     private static final int FIELD_COUNT = 4;
 
     String format() {
-        return String.format("%s %016d %08d %s%n", isHeld ? HELD : FREE, renewals, leaseMillis, owner);
+        return String.format(Locale.ROOT, "%s %016d %08d %s%n", isHeld ? HELD : FREE, renewals, leaseMillis, owner);
     }
 
     /** Parses a record. Returns null if the text is incomplete. */

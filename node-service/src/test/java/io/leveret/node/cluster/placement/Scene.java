@@ -22,6 +22,7 @@ import io.leveret.node.cluster.metadata.Replica;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -231,7 +232,7 @@ final class Scene {
 
     private static String mark(Replica replica) {
         String letter = replica.node().value();
-        return replica.isInSync() ? letter.toUpperCase() : letter.toLowerCase();
+        return replica.isInSync() ? letter.toUpperCase(Locale.ROOT) : letter.toLowerCase(Locale.ROOT);
     }
 
     static String letters(List<NodeName> nodes) {
