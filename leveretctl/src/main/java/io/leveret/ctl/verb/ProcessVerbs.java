@@ -11,6 +11,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +68,11 @@ final class ProcessVerbs {
     private static void stop(Invocation call, boolean waitForExit) {
         ProcessHandle process = findNodeProcess(call);
         call.printInfo("Stopping and halting node " + call.node() + " ...");
-        process.destroy();
+        if (!process.destroy() && process.isAlive()) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "cannot stop process " + process.pid() + ". Run the command as the node's user, or as root.");
+        }
         if (waitForExit && !Await.until(Await.timeoutSeconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
@@ -85,7 +90,7 @@ final class ProcessVerbs {
                         .orElseThrow(() -> CtlException.error(
                                 CtlException.UNAVAILABLE, "there is no process id in " + call.arg(0)));
         return findProcess(pid)
-                .filter(process -> isNode(process.pid()))
+                .filter(ProcessVerbs::isNode)
                 .orElseThrow(() -> CtlException.error(
                         CtlException.UNAVAILABLE,
                         "node " + call.node() + " has the process id " + pid
@@ -107,9 +112,14 @@ final class ProcessVerbs {
         return pid.matches("[1-9][0-9]{0,9}") ? ProcessHandle.of(Long.parseLong(pid)) : Optional.empty();
     }
 
-    private static boolean isNode(long pid) {
+    private static boolean isNode(ProcessHandle process) {
+        if (process.info().commandLine().orElse("").contains(COMMAND_LINE_MARKER)) {
+            return true;
+        }
+        // On Linux, Java reads only the first 4 KiB of the command line, and the jar comes last.
         try {
-            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(COMMAND_LINE_MARKER);
+            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
+                    .contains(COMMAND_LINE_MARKER);
         } catch (IOException e) {
             return false;
         }
