@@ -9,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
@@ -31,54 +29,49 @@ record Installation(Path home, Path lib) {
         return lib.resolve("admin-ui.jar");
     }
 
+    /** Whether {@code bin/prepare-node} has completed the startup cache of the installed node. */
+    boolean hasNodeCache() throws IOException {
+        return Files.exists(nodeDir().resolve("node-service.stamp"));
+    }
+
+    Path nodeDir() throws IOException {
+        return lib.resolve(Files.readSymbolicLink(nodeJar()).getName(0));
+    }
+
     /** Unpacks the jars, and deletes earlier builds unless a running process may need them ({@code isInUse}). */
     void install(boolean isInUse, PrintStream err) throws IOException {
         Files.createDirectories(lib);
-        // The admin jar gets no CDS archive, which takes longer to create than it saves over several starts.
-        Path adminDir = unpack(
-                "admin-ui",
-                "admin-",
-                () -> Progress.start(err, "unpacking the admin"),
-                (jar, dir) -> List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djarmode=tools",
-                        "-jar",
-                        jar,
-                        "extract",
-                        "--force",
-                        "--application-filename",
-                        "admin-ui.jar",
-                        "--destination",
-                        dir));
-        Path nodeDir = unpack(
-                "node-service",
-                "node-",
-                () -> Progress.start(err, "preparing this build for fast starts, which takes a minute or two"),
-                (jar, dir) -> List.of(script("prepare-node").toString(), jar, dir));
+        List<Path> current = List.of(unpack("admin-ui", "admin", err), unpack("node-service", "node", err));
         for (Path path : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
-            if (path.getFileName().toString().matches("(node|admin)-\\d+")
-                    && !path.equals(nodeDir)
-                    && !path.equals(adminDir)) {
+            if (path.getFileName().toString().matches("(node|admin)-\\d+") && !current.contains(path)) {
                 ClusterDirectory.deleteTree(path);
             }
         }
     }
 
-    /**
-     * Unpacks a build into its own directory, and points the module's jar link at it. {@code command} takes the
-     * packaged jar and the directory, and returns the command line that unpacks it.
-     */
-    private Path unpack(
-            String module, String prefix, Supplier<Progress> step, BiFunction<String, String, List<String>> command)
-            throws IOException {
+    /** Unpacks a build into its own directory, points the module's jar link at it, and returns the directory. */
+    private Path unpack(String module, String name, PrintStream err) throws IOException {
         Path jar = findPackagedJar(module);
-        Path dir = lib.resolve(prefix + checksum(jar));
+        Path dir = lib.resolve(name + "-" + checksum(jar));
         Path link = lib.resolve(module + ".jar");
         Path target = lib.relativize(dir).resolve(link.getFileName());
         if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
-            Progress progress = step.get();
-            Process process = new ProcessBuilder(command.apply(jar.toString(), dir.toString()))
+            Progress progress = Progress.start(err, "unpacking the " + name);
+            // Unpacking a build again changes the jar's modification time, which invalidates its cache.
+            Files.deleteIfExists(dir.resolve(module + ".stamp"));
+            Process process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-Djarmode=tools",
+                            "-jar",
+                            jar.toString(),
+                            "extract",
+                            "--force",
+                            "--application-filename",
+                            module + ".jar",
+                            "--destination",
+                            dir.toString())
                     .inheritIO()
                     .start();
             while (!Await.until(1, () -> !process.isAlive())) {

@@ -18,11 +18,15 @@ import java.util.stream.Collectors;
 /** Starts the local cluster's nodes, admin process and CLI commands, and waits for them. Not thread-safe. */
 final class Launcher {
     static final String ADMIN = "admin";
+    static final String TRAINING = "training";
     private static final int ADMIN_PORT = 15672;
     private static final int READY_SECONDS = 120;
     private static final int LISTEN_SECONDS = 60;
     private static final int EARLY_FAILURE_SECONDS = 5;
     private static final int PORT_RELEASE_TIMEOUT_SECONDS = 2;
+
+    /** Uses renice, because Debian's BusyBox has no nice. */
+    private static final String LOW_PRIORITY_SCRIPT = "renice -n 19 -p $$ >/dev/null; exec \"$0\" \"$@\"";
 
     private final ClusterDirectory dir;
     private final ProcessManager processes;
@@ -101,6 +105,24 @@ final class Launcher {
         }
     }
 
+    /**
+     * Starts writing the nodes' startup cache in the background, at the lowest priority. The admin gets no cache, which
+     * would take longer to create than it saves over several starts.
+     */
+    void launchTraining() throws IOException {
+        String script = installation.script("prepare-node").toString();
+        processes.launch(
+                TRAINING,
+                List.of(
+                        "/bin/sh",
+                        "-c",
+                        LOW_PRIORITY_SCRIPT,
+                        script,
+                        installation.nodeDir().toString()),
+                settings,
+                Map.of());
+    }
+
     /** Returns the file that records which nodes the admin process was configured with when it started. */
     Path adminNodesFile() {
         return dir.processDir(ADMIN).resolve("nodes");
@@ -121,7 +143,7 @@ final class Launcher {
         env.put("LEVERET_DATA", dir.processDir(name).resolve("data").toString());
         env.put("LEVERET_SECRET_FILE", secretFile.toString());
         logs.put(name, ProcessLog.fromEnd(dir.logFile(name)));
-        processes.launch(name, installation.script(script), settings, env);
+        processes.launch(name, List.of(installation.script(script).toString()), settings, env);
         return true;
     }
 

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 /** Implements the commands of {@code bin/leveret}. Not thread-safe. */
 final class LocalCluster {
     private static final int DEFAULT_NODE_COUNT = 3;
+    private static final int TRAINING_STOP_SECONDS = 60;
 
     private final ClusterDirectory dir;
     private final ProcessManager processes;
@@ -46,6 +47,8 @@ final class LocalCluster {
                     "The settings differ from those of the last 'up'. Running processes get them at their next start.");
         }
         currentSettings.store(settingsFile());
+        // The build that it trains may be about to be deleted.
+        processes.stop(Launcher.TRAINING, TRAINING_STOP_SECONDS);
         installation.install(isRunning, err);
         List<LocalNode> nodes = dir.nodes();
         List<LocalNode> drained = new ArrayList<>();
@@ -55,13 +58,15 @@ final class LocalCluster {
             }
         }
         Progress progress = Progress.start(err, "starting " + String.join(", ", processNames()));
-        // Run any CLI command now, because the first one after a build creates the CLI's CDS archive.
-        launcher.runCtl(nodes.get(0), "help");
         for (LocalNode node : nodes) {
             launcher.launch(node);
         }
         launcher.launchAdmin();
         launcher.awaitAll(nodes.stream().filter(node -> !drained.contains(node)).toList(), progress);
+        if (!installation.hasNodeCache()) {
+            launcher.launchTraining();
+            err.println("preparing this build for faster starts in the background, which takes a minute or two");
+        }
 
         out.println("Leveret runs: " + dir.brokers().size() + " nodes and the admin. Data and logs: " + dir.path());
         nodes.forEach(this::printNode);
@@ -126,6 +131,7 @@ final class LocalCluster {
             err.println("leveret: there is no cluster in " + dir.path() + ", so nothing was stopped");
             return;
         }
+        processes.stop(Launcher.TRAINING, TRAINING_STOP_SECONDS);
         processes.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
         // Signal all nodes at the same time. Otherwise the last ones would lose the majority and wait for it.
         dir.nodes().forEach(node -> processes.find(node.name()).ifPresent(ProcessHandle::destroy));

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -16,12 +17,13 @@ import java.util.regex.Pattern;
 final class ProcessManager {
     private static final int KILL_TIMEOUT_SECONDS = 10;
 
-    /** Runs a script detached from the terminal: with setsid, or else (as on macOS) by ignoring HUP and INT. */
+    /** Runs a command detached from the terminal: with setsid, or else (as on macOS) by ignoring HUP and INT. */
     private static final String DETACH_SCRIPT =
-            "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
+            "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$@\"; trap '' INT; exec \"$@\"";
 
-    /** Matches a node's or admin's command line, which is just the executable, or empty, while it starts or exits. */
-    private static final Pattern COMMAND_LINE = Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
+    /** Matches the command line of our processes, which is just the executable, or empty, while one starts or exits. */
+    private static final Pattern COMMAND_LINE =
+            Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/prepare-node|/java$|^$");
 
     private final ClusterDirectory dir;
     private final Map<String, ProcessHandle> launched = new HashMap<>();
@@ -30,14 +32,16 @@ final class ProcessManager {
         this.dir = dir;
     }
 
-    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> env) throws IOException {
+    void launch(String name, List<String> command, SavedEnvironment settings, Map<String, String> env)
+            throws IOException {
         Files.createDirectories(dir.processDir(name));
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH_SCRIPT, script.toString())
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH_SCRIPT, "sh")
                 .directory(settings.directory().toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(dir.logFile(name).toFile()));
+        builder.command().addAll(command);
         builder.environment().putAll(settings.variables());
         builder.environment().putAll(env);
         ProcessHandle process = builder.start().toHandle();

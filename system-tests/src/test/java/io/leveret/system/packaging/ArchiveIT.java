@@ -92,7 +92,7 @@ class ArchiveIT {
 
         try {
             assertThat(machine.shell("cd readme; export " + SETTINGS + "\n" + commands))
-                    .containsSubsequence("preparing", "rabbit1 is ready", "Leveret runs")
+                    .containsSubsequence("rabbit1 is ready", "preparing", "Leveret runs")
                     .containsPattern("(?s)ha.first\t<rabbit1@.*ha.first\t<rabbit[23]@")
                     .contains("failover from rabbit1@localhost: 1 queue promoted");
         } finally {
@@ -175,7 +175,6 @@ class ArchiveIT {
                 .isEmpty();
         assertThat(deadLinks("deb/usr/share/doc/leveret")).isEmpty();
         assertThat(deadLinks("rpm/usr/share/doc/leveret")).isEmpty();
-        // With the data of the other test, the slow preparation happens once.
         failOver(
                 script ->
                         machine.shell("export LEVERET_DATA=data PATH=$PWD/rpm/usr/share/leveret/bin:$PATH; " + script),

@@ -46,7 +46,7 @@ class ScriptsIT {
         LocalLogs.watch(data);
         assertThat(shell("bin/leveret up --nodes 2 --witness"))
                 .containsSubsequence(
-                        "unpacking", "preparing", "starting", "admin is ready", "2 nodes", "rabbit3   witness");
+                        "unpacking", "starting", "admin is ready", "preparing", "2 nodes", "rabbit3   witness");
         shell("bin/leveretctl set_policy ha . '{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}'");
         try (Connection connection = Cluster.connectTo(FIRST_PORT)) {
             Channel channel = connection.createChannel();
