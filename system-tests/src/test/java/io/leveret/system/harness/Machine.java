@@ -51,7 +51,8 @@ public final class Machine implements AutoCloseable {
         processes.put(name, builder.start());
     }
 
-    private void start(String name, Map<String, String> environment, String... words) throws IOException {
+    /** Starts a command in the background. Its log has the given name. */
+    public void start(String name, Map<String, String> environment, String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "nsenter", "--net", "--target", "" + processes.get(HOLDER).pid()));
         command.addAll(List.of(words));

@@ -11,18 +11,25 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /**
  * Mutual TLS for Raft. Each new connection uses the certificates that were loaded most recently. The server gets a JDK
- * context, because that of Ratis would keep the CAs from its start. Ratis builds the clients itself, on its bundled
- * netty-tcnative.
+ * context, because that of Ratis would keep the CAs from its start. Ratis builds the clients itself. Its default
+ * provider, netty-tcnative, cannot be loaded if the temporary directory is mounted {@code noexec}.
  */
 final class RaftTls {
     private RaftTls() {}
 
     /** Returns the TLS settings for Ratis's clients. Each handshake uses the current keys and trusted certificates. */
     static GrpcTlsConfig clientConfig(TlsMaterial tls) {
-        return new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
+        return GrpcTlsConfig.newBuilder()
+                .setKeyManager(tls.keyManager())
+                .setTrustManager(tls.trustManager())
+                .setMutualTls(true)
+                .setSslProvider(SslProvider.JDK)
+                .setProtocols(TlsProtocols.VERSIONS)
+                .build();
     }
 
     /** Replaces Ratis's server context, which would request certificates only from the CAs present at startup. */
