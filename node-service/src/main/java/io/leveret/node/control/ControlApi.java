@@ -65,7 +65,7 @@ import java.util.HexFormat;
 /** Assembles the control API, the HTTP API that each node serves to the admin UI, the CLI and other nodes. */
 public final class ControlApi {
 
-    private static final int RECEIVER_ID_BYTES = 8;
+    
 
     private ControlApi() {}
 
@@ -76,9 +76,7 @@ public final class ControlApi {
         PeerControlClient peers = new PeerControlClient(signature, clock, randomness, tls.isRequired());
         Tickets tickets = new Tickets(secret, randomness);
         ResourceContext resources = new ResourceContext(node, peers, tickets);
-        byte[] receiverId = new byte[RECEIVER_ID_BYTES];
-        randomness.fill(receiverId);
-        RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(receiverId), tls);
+        RequestGuard guard = new RequestGuard(signature, clock, randomness, tls);
         MessagePool fallbackPool = new MessagePool(HeapBudget.MESSAGES::bytes);
         Routes routes = routes(resources, new PortCheck(node, peers, tls), clock);
         return new ControlServlet(guard, tickets, RouteAuditor.wrap(routes, resources), () -> {

@@ -14,8 +14,9 @@ import java.util.Base64;
  * the headers with the user, the time and the nonce, and the SHA-256 of the body in base64url. The signature is sent in
  * base64url without padding.
  *
- * <p>The receiver rejects a timestamp that differs from its own clock by more than {@link #SKEW_MILLIS_MAX}, and a
- * nonce that was already used within twice that time. This prevents replay attacks.
+ * <p>To prevent replays, the receiver rejects a request that is older than {@link #SKEW_MILLIS_MAX}, and a nonce that
+ * was already used within twice that time. It takes the age from the nonce ({@link Receivers}). The timestamp counts
+ * only for a nonce without a receiver, and on nodes before release 1.3.0.
  */
 public final class ControlSignature {
     /** Header with the request time in milliseconds since the epoch, in decimal. */
@@ -35,7 +36,7 @@ public final class ControlSignature {
     /** Error code in a 401 response for a bad or missing signature. Missing permissions use "not_authorised". */
     public static final String REFUSED = "wrong_signature";
 
-    /** Maximum clock skew between sender and receiver. A larger one indicates a wrong clock or a replay. */
+    /** Maximum age of a request, and maximum clock skew where its timestamp counts. */
     public static final long SKEW_MILLIS_MAX = 60_000;
 
     private static final String SCHEME = "leveret-control-1";

@@ -1,14 +1,15 @@
 package io.leveret.model.control;
 
 /**
- * Binds each request to its target node, so that it cannot be replayed against another node.
+ * Binds each request to its target node and to one minute of that node's time, so that it cannot be replayed against
+ * another node, or later. No clocks of two machines are compared.
  *
- * <p>Each node process chooses a random name at startup. The signed nonce of a request starts with this name and a dot.
- * A node rejects a nonce with a different name and returns the correct name, and {@link SignedClient} then retries with
- * a new nonce. A nonce without a dot comes from an older client.
+ * <p>Each node process issues random names that expire. The signed nonce of a request starts with such a name and a dot.
+ * A node rejects a nonce with any other name and returns a valid one, and {@link SignedClient} then retries with a new
+ * nonce. A nonce without a dot comes from an older client.
  */
 public final class Receivers {
-    /** Response header with the random name that the node process chose at startup. Present in every response. */
+    /** Response header with a currently valid name of the node process. Present in every response. */
     public static final String HEADER = "Leveret-Receiver";
 
     /**
@@ -17,10 +18,15 @@ public final class Receivers {
      */
     public static final String TLS_HEADER = "Leveret-Tls";
 
-    /** HTTP status for a request that was signed for a different node process. The request was not executed. */
+    /** HTTP status for a request that was signed with an unknown or expired name. The request was not executed. */
     public static final int MISDIRECTED = 421;
 
     private Receivers() {}
+
+    /** Returns whether the nonce names a receiver. */
+    public static boolean isAddressed(String nonce) {
+        return nonce.indexOf('.') >= 0;
+    }
 
     /** Returns whether the nonce is addressed to the node process with the given name, or to no specific one. */
     public static boolean isFor(String name, String nonce) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control API client used by nodes, the admin server and the CLI. It signs each request ({@link ControlSignature}),
- * and retries once if the node has restarted ({@link Receivers}). On first contact it sends an empty probe request. The
+ * and retries once if the node's name expired ({@link Receivers}). On first contact it sends an empty probe request. The
  * node rejects the probe with a response that names its process and indicates TLS support.
  *
  * <p>Caches one entry per node address. Thread-safe.

@@ -57,10 +57,12 @@ public final class ControlServlet extends HttpServlet {
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        response.setHeader(Receivers.HEADER, guard.receiverId());
         response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
         try (MessagePool.Share share = pool.get().share(MessagePool.Use.REQUESTS)) {
-            write(handleAndMapErrors(request, new RequestMemory(share)), response);
+            HandlerResponse result = handleAndMapErrors(request, new RequestMemory(share));
+            // Issue the id last, so that it cannot expire while a large body is drained.
+            response.setHeader(Receivers.HEADER, guard.issueReceiverId());
+            write(result, response);
         }
     }
 
