@@ -180,7 +180,12 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return new CommandResponse(response.status(), response.header("Location"), bodyText(response));
     }
 
-    /** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
+    /** Returns how far the clock of the node that responded last is ahead of the admin's, or 0 if that is unknown. */
+long clockOffsetMillis() {
+return Objects.requireNonNullElse(client.clockOffsets().get(nodes.get(preferredIndex.get())), 0L);
+}
+
+/** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
     <T> void switchNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
         int first = preferredIndex.get();

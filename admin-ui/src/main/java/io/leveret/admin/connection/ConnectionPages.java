@@ -3,6 +3,7 @@ package io.leveret.admin.connection;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.ClientLink;
@@ -15,7 +16,6 @@ import io.leveret.admin.web.page.TableList;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import jakarta.servlet.http.HttpServletRequest;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -30,9 +30,9 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class ConnectionPages {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    ConnectionPages(BrokerQueries queries, BrokerCommands commands, Clock clock) {
+    ConnectionPages(BrokerQueries queries, BrokerCommands commands, ClusterClock clock) {
         this.queries = queries;
         this.commands = commands;
         this.clock = clock;

@@ -5,14 +5,14 @@ import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.Rate;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A row of the connection list. */
-public record ConnectionRow(ConnectionView connection, Clock clock) {
+public record ConnectionRow(ConnectionView connection, InstantSource clock) {
     public String name() {
         return connection.name();
     }

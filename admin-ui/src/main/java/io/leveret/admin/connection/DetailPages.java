@@ -1,6 +1,7 @@
 package io.leveret.admin.connection;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.CurrentValues;
@@ -16,7 +17,6 @@ import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MetricHistoryView;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,9 +29,9 @@ import org.springframework.web.bind.annotation.PathVariable;
 @Page
 class DetailPages {
     private final BrokerQueries queries;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    DetailPages(BrokerQueries queries, Clock clock) {
+    DetailPages(BrokerQueries queries, ClusterClock clock) {
         this.queries = queries;
         this.clock = clock;
     }

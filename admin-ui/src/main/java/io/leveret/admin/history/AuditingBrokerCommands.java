@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.Caller;
 import io.leveret.admin.cluster.ClusterCache;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
@@ -12,7 +13,6 @@ import io.leveret.admin.cluster.NodeClient;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.timeline.TimelineEntry;
-import java.time.Clock;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +41,10 @@ class AuditingBrokerCommands implements BrokerCommands {
     private final List<ClusterCache> caches;
     private final HistoryWriter writer;
     private final Caller caller;
-    private final Clock clock;
+    private final ClusterClock clock;
 
     AuditingBrokerCommands(
-            NodeClient client, List<ClusterCache> caches, HistoryWriter writer, Caller caller, Clock clock) {
+            NodeClient client, List<ClusterCache> caches, HistoryWriter writer, Caller caller, ClusterClock clock) {
         this.client = client;
         this.caches = List.copyOf(caches);
         this.writer = writer;

@@ -1,12 +1,12 @@
 package io.leveret.admin.history;
 
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.page.DeletionLog;
 import io.leveret.model.timeline.Severity;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelineQuery;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -38,9 +38,9 @@ public class History implements DeletionLog {
 
     private final ChangeRepository changes;
     private final TimelineImporter importer;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    History(ChangeRepository changes, TimelineImporter importer, Clock clock) {
+    History(ChangeRepository changes, TimelineImporter importer, ClusterClock clock) {
         this.changes = changes;
         this.importer = importer;
         this.clock = clock;

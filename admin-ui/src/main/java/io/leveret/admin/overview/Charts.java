@@ -1,6 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.history.StatisticsSample.Sample;
@@ -41,8 +42,10 @@ class Charts {
     private final StatisticsSampler sampler;
     private final BrokerQueries queries;
     private final NodeMonitor nodeMonitor;
+    private final ClusterClock clusterClock;
 
-    Charts(StatisticsSampler sampler, BrokerQueries queries, NodeMonitor nodeMonitor) {
+    Charts(StatisticsSampler sampler, BrokerQueries queries, NodeMonitor nodeMonitor, ClusterClock clusterClock) {
+        this.clusterClock = clusterClock;
         this.sampler = sampler;
         this.queries = queries;
         this.nodeMonitor = nodeMonitor;
@@ -113,10 +116,12 @@ class Charts {
             return List.of();
         }
         List<Sample> samples = new ArrayList<>();
+        Duration offset = clusterClock.offset();
         // Values are ordered newest first. The oldest is used only to compute the first rate.
         for (int i = ready.values().size() - 2; i >= 0; i--) {
             samples.add(new Sample(
-                    Instant.ofEpochMilli(ready.newestMillis() - i * ready.everyMillis()),
+                    Instant.ofEpochMilli(ready.newestMillis() - i * ready.everyMillis())
+                            .minus(offset),
                     ready.values().get(i),
                     value(overview.queueTotals().unackedRate(), i),
                     perSecond(overview.messageStats(), Counter.PUBLISH, i),

@@ -2,6 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.page.NoAccessException;
@@ -12,7 +13,6 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +36,9 @@ class MessageActionPages {
 
     private final BrokerQueries queries;
     private final MessageBrowser browser;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    MessageActionPages(BrokerQueries queries, MessageBrowser browser, Clock clock) {
+    MessageActionPages(BrokerQueries queries, MessageBrowser browser, ClusterClock clock) {
         this.queries = queries;
         this.browser = browser;
         this.clock = clock;

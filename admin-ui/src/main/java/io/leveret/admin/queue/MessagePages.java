@@ -1,6 +1,7 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.Page;
@@ -13,7 +14,6 @@ import io.leveret.model.view.DeadLetterView;
 import io.leveret.model.view.MessagePage;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.time.Clock;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +29,9 @@ class MessagePages {
     private static final int MAX_BODY_BYTES = 250_000;
 
     private final MessageBrowser browser;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    MessagePages(MessageBrowser browser, Clock clock) {
+    MessagePages(MessageBrowser browser, ClusterClock clock) {
         this.browser = browser;
         this.clock = clock;
     }

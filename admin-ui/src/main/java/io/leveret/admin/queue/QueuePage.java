@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
@@ -39,7 +40,6 @@ import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,14 +64,14 @@ class QueuePage {
     private final BrokerCommands commands;
     private final MessageBrowser browser;
     private final QueueChartHistory chartHistory;
-    private final Clock clock;
+    private final ClusterClock clock;
 
     QueuePage(
             BrokerQueries queries,
             BrokerCommands commands,
             MessageBrowser browser,
             QueueChartHistory chartHistory,
-            Clock clock) {
+            ClusterClock clock) {
         this.chartHistory = chartHistory;
         this.browser = browser;
         this.queries = queries;

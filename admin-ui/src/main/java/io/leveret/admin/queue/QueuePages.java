@@ -2,6 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.form.InvalidFormFieldException;
@@ -20,7 +21,6 @@ import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -73,9 +73,9 @@ class QueuePages {
     private final BrokerCommands commands;
     private final QueueList queueList;
     private final DiagnosisCache diagnosisCache;
-    private final Clock clock;
+    private final ClusterClock clock;
 
-    QueuePages(BrokerCommands commands, QueueList queueList, DiagnosisCache diagnosisCache, Clock clock) {
+    QueuePages(BrokerCommands commands, QueueList queueList, DiagnosisCache diagnosisCache, ClusterClock clock) {
 
         this.commands = commands;
         this.queueList = queueList;

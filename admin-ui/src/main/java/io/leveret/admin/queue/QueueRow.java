@@ -18,9 +18,9 @@ import io.leveret.model.view.Rate;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +29,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A queue, formatted for the queue list and for the header of its detail page. */
-public record QueueRow(QueueSafety safety, Clock clock) {
+public record QueueRow(QueueSafety safety, InstantSource clock) {
     /** A feature of a queue: an abbreviation, and a title that explains it. */
     public record Feature(String text, String title) {}
 

@@ -2,8 +2,8 @@ package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.view.ReplicaView;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Objects;
 
@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, String words) {
 
-    public static ReplicaBadge of(ReplicaView replica, ClusterState cluster, Clock clock) {
+    public static ReplicaBadge of(ReplicaView replica, ClusterState cluster, InstantSource clock) {
         String node = cluster.shortName(replica.node());
         return switch (replica.state()) {
             case ReplicaView.State.LEADER -> new ReplicaBadge(replica, node, "leader", "leader");
@@ -59,7 +59,7 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
         return replica.behind() == null ? "" : String.format(Locale.ROOT, " %,d", replica.behind());
     }
 
-    private static String downtime(ReplicaView replica, Clock clock) {
+    private static String downtime(ReplicaView replica, InstantSource clock) {
         Long since = replica.downSince();
         if (since == null) {
             return "";

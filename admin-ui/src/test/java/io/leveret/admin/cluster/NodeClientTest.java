@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.QueueView;
@@ -15,7 +16,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -197,6 +200,19 @@ class NodeClientTest {
         assertThat(state.outage(Samples.N1)).isNull();
         assertThat(state.outage(Samples.N3).leaderCount()).isEqualTo(1);
         assertThat(watch.read().outage(Samples.N3)).isEqualTo(state.outage(Samples.N3));
+    }
+
+    @Test
+    void clusterClockFollowsTheRespondingNode() {
+        Instant nodeTime = Instant.parse("2001-01-01T00:00:00Z");
+        first.on(
+                "GET /cluster-name",
+                request -> new FakeNode.Answer(
+                        200, "{}", Map.of(ClockOffsets.HEADER, Long.toString(nodeTime.toEpochMilli()))));
+        NodeClient client = client(FakeNode.SECRET, first.address());
+        client.get(NAME, Object.class);
+        assertThat(new ClusterClock(client, Clock.systemUTC()).instant())
+                .isBetween(nodeTime, nodeTime.plus(Duration.ofHours(1)));
     }
 
     private static Mutation rename() {

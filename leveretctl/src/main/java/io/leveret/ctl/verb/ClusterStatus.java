@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
 import java.util.List;
@@ -198,6 +199,9 @@ final class ClusterStatus {
                                 + ListenerFormatter.text("interface", listener))
                         .collect(joiningLines()));
         printSection("Members", memberLines(members));
+        if (ClockOffsets.skewMillis(clockOffsets().values()) >= ClockOffsets.WARNING_MILLIS) {
+            printSection("Clock skew", clockLines());
+        }
         if (!zones().isEmpty()) {
             printSection("Zones", zoneLines());
         }
@@ -217,6 +221,22 @@ final class ClusterStatus {
         ObjectNode cores = ValueFormatter.newObject();
         select(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
+    }
+
+    private Map<String, Long> clockOffsets() {
+        Map<String, Long> offsets = new TreeMap<>();
+        select(nodes, node -> node.hasNonNull("clock_offset_ms"))
+                .forEach(node ->
+                        offsets.put(name(node), node.path("clock_offset_ms").asLong()));
+        return offsets;
+    }
+
+    private String clockLines() {
+        return clockOffsets().entrySet().stream()
+                        .map(node ->
+                                "Node: " + node.getKey() + ", clock offset: " + ClockOffsets.format(node.getValue()))
+                        .collect(joiningLines())
+                + "\n" + ClockOffsets.ADVICE;
     }
 
     /** Returns the node names, grouped by zone. */
@@ -262,6 +282,7 @@ final class ClusterStatus {
     private ObjectNode json() {
         ObjectNode json = ValueFormatter.newObject();
         json.set("alarms", AlarmFormatter.json(nodes));
+        json.set("clock_offsets_ms", ControlClient.JSON.valueToTree(clockOffsets()));
         json.set("cluster_name", overview.path("cluster_name"));
         json.set(
                 "disk_nodes",

@@ -77,4 +77,13 @@ class MixedClusterTest extends CtlTest {
                 .contains("Unreachable inter-node ports\n\na cannot reach b at h, port 1 (Raft): no TLS");
         assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"unreachable_ports\":[{");
     }
+
+@Test
+void statusReportsClockSkewOfTheNodesThatMeasureIt() {
+assertThat(run("cluster_status").out()).doesNotContain("Clock skew");
+answers.put("GET /nodes", """
+                200 [{"name":"a","clock_offset_ms":0},{"name":"b","clock_offset_ms":-89996},{"name":"old"}]""");
+assertThat(run("cluster_status").out()).contains("Clock skew", "Node: b, clock offset: -90.0 s").doesNotContain("old, clock");
+assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"clock_offsets_ms\":{\"a\":0,\"b\":-89996}");
+}
 }

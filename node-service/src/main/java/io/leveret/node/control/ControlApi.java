@@ -60,12 +60,9 @@ import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServlet;
-import java.util.HexFormat;
 
 /** Assembles the control API, the HTTP API that each node serves to the admin UI, the CLI and other nodes. */
 public final class ControlApi {
-
-    
 
     private ControlApi() {}
 
@@ -79,7 +76,7 @@ public final class ControlApi {
         RequestGuard guard = new RequestGuard(signature, clock, randomness, tls);
         MessagePool fallbackPool = new MessagePool(HeapBudget.MESSAGES::bytes);
         Routes routes = routes(resources, new PortCheck(node, peers, tls), clock);
-        return new ControlServlet(guard, tickets, RouteAuditor.wrap(routes, resources), () -> {
+        return new ControlServlet(guard, tickets, RouteAuditor.wrap(routes, resources), clock, () -> {
             ControlContext context = node.context();
             return context == null ? fallbackPool : context.memory();
         });

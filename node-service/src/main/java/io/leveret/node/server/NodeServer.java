@@ -13,6 +13,7 @@ import io.leveret.node.control.http.TlsTerminatingProxy;
 import io.leveret.node.control.ports.PortCheck;
 import io.leveret.node.control.ports.PortMonitor;
 import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.prometheus.MetricsServer;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FatalFaultHandler;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class NodeServer implements AutoCloseable {
             Objects.requireNonNullElse(NodeServer.class.getPackage().getImplementationVersion(), "unpackaged");
 
     private final NodeProcess process;
+    private final PeerControlClient peers;
     private final CloseStack resources = new CloseStack();
     private volatile boolean isReady;
 
@@ -51,7 +54,13 @@ public final class NodeServer implements AutoCloseable {
                 ? null
                 : resources.add(new TlsFileWatcher(tls.files(), faultHandler)).material();
         process = new NodeProcess(config, faultHandler, VERSION, material, ready -> isReady = ready);
-        resources.add(new MetricsServer(config.metrics(), process::metrics, process::setAsideMessageCount));
+        peers = new PeerControlClient(
+                new ControlSignature(config.secret()),
+                new SystemClock(),
+                new SecureRandomness(),
+                config.isTlsRequired());
+        resources.add(new MetricsServer(
+                config.metrics(), process::metrics, process::setAsideMessageCount, this::clockOffsets));
         startControlServer(config, tls != null && tls.isClusterTls() ? material : null, faultHandler);
     }
 
@@ -60,11 +69,6 @@ public final class NodeServer implements AutoCloseable {
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         ControlTls controlTls = new ControlTls(tls, config.isTlsRequired());
-        PeerControlClient peers = new PeerControlClient(
-                new ControlSignature(config.secret()),
-                new SystemClock(),
-                new SecureRandomness(),
-                controlTls.isRequired());
         ReadinessMonitor readiness = resources.add(new ReadinessMonitor(process, peers, faultHandler));
         ControlServer server = resources.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
@@ -97,6 +101,12 @@ public final class NodeServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the clock offsets that the requests of the {@link PortMonitor} have measured. */
+    private Map<String, Long> clockOffsets() {
+        ControlContext context = process.context();
+        return context == null ? Map.of() : new ClusterView(context, peers).clockOffsets();
     }
 
     private boolean refusesClients() {

@@ -20,6 +20,7 @@ import io.leveret.node.control.http.TlsTerminatingProxy;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsFileWatcher;
 import io.leveret.node.tls.TlsFiles;
@@ -34,7 +35,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
@@ -83,10 +83,11 @@ class ControlTlsTest {
         node = new CloseStack();
         Routes routes = new Routes().add("POST", "echo", request -> HandlerResponse.ok(request.json()));
         RequestGuard guard = new RequestGuard(
-                SIGNATURE, new SystemClock(), UUID.randomUUID().toString(), new ControlTls(vouchedFor, false));
+                SIGNATURE, new SystemClock(), new SecureRandomness(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(
                 local(shown == null ? port : 0),
-                new ControlServlet(guard, null, routes, () -> new MessagePool(HeapBudget.MESSAGES::bytes)),
+                new ControlServlet(
+                        guard, null, routes, new SystemClock(), () -> new MessagePool(HeapBudget.MESSAGES::bytes)),
                 () -> true));
         if (shown != null) {
             node.add(new TlsTerminatingProxy(

@@ -32,6 +32,7 @@ public final class SignedClient {
     private final Consumer<byte[]> randomBytes;
     private final boolean isTlsRequired;
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
+    private final ClockOffsets clockOffsets = new ClockOffsets();
     private @Nullable SSLContext tls;
 
     /** A node process. {@code vouchers} are HMACs of its certificates and {@code nonce}, and empty without TLS. */
@@ -63,6 +64,10 @@ public final class SignedClient {
         this.epochMillis = epochMillis;
         this.randomBytes = randomBytes;
         this.isTlsRequired = isTlsRequired;
+    }
+
+    public ClockOffsets clockOffsets() {
+        return clockOffsets;
     }
 
     public ControlResponse send(ControlRequest request, Transport transport) throws IOException {
@@ -133,9 +138,12 @@ public final class SignedClient {
         randomBytes.accept(random);
         String nonce =
                 node.name() + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        long sentAtMillis = epochMillis.getAsLong();
         return transport
                 .sendAsync(sign(request, nonce).withTls(node.vouchers().isEmpty() ? null : tls()))
                 .whenComplete((response, failure) -> {
+                    String remoteTime = failure == null ? response.header(ClockOffsets.HEADER) : null;
+                    clockOffsets.update(request.address(), remoteTime, sentAtMillis, epochMillis.getAsLong());
                     if (failure != null) {
                         // Drop the cached entry, because the node may restart with different TLS settings.
                         nodes.remove(request.address(), node);

@@ -53,4 +53,20 @@ public record MoveView(
     public boolean hasEnded() {
         return !state.equals(RUNNING);
     }
+
+    /** Returns a copy whose start is converted from a clock that is ahead by the given time. */
+    public MoveView minusClockOffset(long offsetMillis) {
+        return new MoveView(
+                id,
+                node,
+                request,
+                startedAtMillis - offsetMillis,
+                state,
+                reason,
+                total,
+                moved,
+                destinations,
+                kept,
+                scanned);
+    }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param counters counters since the start of the node; the HTTP API inlines them among the statistics
  * @param memory memory usage in bytes, by category; the HTTP API shows it on request
  * @param isDrained whether it is in maintenance
+ * @param clockOffsetMillis how far its clock is ahead of the responding node's, or null if unknown; an extension
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeView(
@@ -38,5 +39,44 @@ public record NodeView(
         @Nullable CounterSet counters,
         @Nullable Map<String, Object> memory,
         @JsonProperty("being_drained") @Nullable Boolean isDrained,
-        @JsonProperty("set_aside") @Nullable SetAsideSummary setAside)
-        implements Named {}
+        @JsonProperty("set_aside") @Nullable SetAsideSummary setAside,
+        @JsonProperty("clock_offset_ms") @Nullable Long clockOffsetMillis)
+        implements Named {
+    /** Creates a view of a node whose clock offset is unknown. */
+    public NodeView(
+            String name,
+            String type,
+            boolean isRunning,
+            List<String> partitions,
+            @Nullable NodeFigures figures,
+            @Nullable NodeRole role,
+            @Nullable String zone,
+            @Nullable String version,
+            boolean isRaftLeader,
+            boolean isPaused,
+            int leaders,
+            int mirrors,
+            @Nullable CounterSet counters,
+            @Nullable Map<String, Object> memory,
+            @Nullable Boolean isDrained,
+            @Nullable SetAsideSummary setAside) {
+        this(
+                name,
+                type,
+                isRunning,
+                partitions,
+                figures,
+                role,
+                zone,
+                version,
+                isRaftLeader,
+                isPaused,
+                leaders,
+                mirrors,
+                counters,
+                memory,
+                isDrained,
+                setAside,
+                null);
+    }
+}

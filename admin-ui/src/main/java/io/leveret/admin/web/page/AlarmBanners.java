@@ -3,14 +3,17 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.SafetyReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
 
-/** Builds the warning banners for alarms, paused nodes and network partitions. Most pages show only the titles. */
+/** Builds the warning banners for alarms, paused nodes, partitions and clock skew. Most pages show only the titles. */
 public final class AlarmBanners {
     private static final String FORCE_BOOT_ADVICE =
             "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
@@ -81,7 +84,23 @@ public final class AlarmBanners {
                                 + ". Consumers are not affected. The alarm ends when more than the limit is free."));
             }
         }
+        clockSkew(cluster).ifPresent(banners::add);
         return banners;
+    }
+
+    private static Optional<Banner> clockSkew(ClusterState cluster) {
+        List<Long> offsets = new ArrayList<>();
+        StringJoiner text = new StringJoiner(", ", "Clock offsets: ", ". " + ClockOffsets.ADVICE);
+        for (NodeView node : cluster.nodes()) {
+            Long offset = node.clockOffsetMillis();
+            if (offset != null) {
+                offsets.add(offset);
+                text.add(cluster.shortName(node.name()) + " " + ClockOffsets.format(offset));
+            }
+        }
+        long skew = ClockOffsets.skewMillis(offsets);
+        String title = "The clocks of the nodes differ by " + Math.round(skew / 1000.0) + " s";
+        return skew < ClockOffsets.WARNING_MILLIS ? Optional.empty() : Optional.of(new Banner(title, text.toString()));
     }
 
     private static String memoryAlarmText(NodeFigures stats) {

@@ -1,5 +1,7 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
@@ -47,8 +49,10 @@ public final class ControlServlet extends HttpServlet {
     private final transient Tickets tickets;
     private final transient Routes routes;
     private final transient Supplier<MessagePool> pool;
+private final transient NodeClock clock;
 
-    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> pool) {
+    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, NodeClock clock, Supplier<MessagePool> pool) {
+this.clock = clock;
         this.guard = guard;
         this.tickets = tickets;
         this.routes = routes;
@@ -57,7 +61,8 @@ public final class ControlServlet extends HttpServlet {
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
+        response.setHeader(ClockOffsets.HEADER, Long.toString(clock.currentTimeMillis()));
+response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
         try (MessagePool.Share share = pool.get().share(MessagePool.Use.REQUESTS)) {
             HandlerResponse result = handleAndMapErrors(request, new RequestMemory(share));
             // Issue the id last, so that it cannot expire while a large body is drained.

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the control APIs of the other nodes. Thread-safe. */
 public final class PeerControlClient {
@@ -57,6 +58,12 @@ public final class PeerControlClient {
     /** @param address the node's control address, as host:port */
     public CompletionStage<PeerControlResponse> request(String address, String method, String path, byte[] body) {
         return send(address, address, method, path, body);
+    }
+
+    /** Returns how far a node's clock was ahead of this node's at its last response, or null if that is unknown. */
+    public @Nullable Long clockOffsetMillis(ClusterImage image, NodeName node) {
+        MemberAddress address = image.addresses().get(node);
+        return address == null ? null : client.clockOffsets().get(address.control());
     }
 
     private CompletionStage<PeerControlResponse> send(

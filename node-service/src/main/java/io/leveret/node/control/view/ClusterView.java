@@ -307,7 +307,17 @@ public final class ClusterView {
         return tryGetAll(List.of(node), path).get(node);
     }
 
-    public List<NodeName> otherLiveNodes() {
+    /** Returns the known offsets of the live nodes' clocks from this node's, in milliseconds by node name. */
+public Map<String, Long> clockOffsets() {
+Map<String, Long> offsets = new HashMap<>(Map.of(context.store().localNode().value(), 0L));
+for (NodeName node : otherLiveNodes()) {
+Long offset = peers.clockOffsetMillis(context.store().cluster(), node);
+if (offset != null) { offsets.put(node.value(), offset); }
+}
+return offsets;
+}
+
+public List<NodeName> otherLiveNodes() {
         return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 

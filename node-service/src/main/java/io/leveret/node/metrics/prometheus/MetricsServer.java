@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,9 +45,11 @@ public final class MetricsServer implements AutoCloseable {
     public MetricsServer(
             List<MetricsEndpoint> endpoints,
             Supplier<Optional<BrokerMetrics>> brokerMetrics,
-            Supplier<Optional<Long>> setAsideCount) {
+            Supplier<Optional<Long>> setAsideCount,
+            Supplier<Map<String, Long>> clockOffsets) {
         for (MetricsEndpoint endpoint : endpoints) {
-            MetricsServlet servlet = new MetricsServlet(endpoint, brokerMetrics, setAsideCount, jvmMetrics);
+            MetricsServlet servlet =
+                    new MetricsServlet(endpoint, brokerMetrics, setAsideCount, clockOffsets, jvmMetrics);
             try {
                 WebServer server = createFactory(endpoint)
                         .getWebServer(context ->

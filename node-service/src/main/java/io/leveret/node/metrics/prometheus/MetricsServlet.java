@@ -3,6 +3,7 @@ package io.leveret.node.metrics.prometheus;
 import io.leveret.model.Causes;
 import io.leveret.node.runtime.Interruption;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.Labels;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,16 +28,19 @@ final class MetricsServlet extends HttpServlet {
     private final MetricsEndpoint endpoint;
     private final Supplier<Optional<BrokerMetrics>> brokerMetrics;
     private final Supplier<Optional<Long>> setAsideCount;
+    private final Supplier<Map<String, Long>> clockOffsets;
     private final JvmMetrics jvmMetrics;
 
     MetricsServlet(
             MetricsEndpoint endpoint,
             Supplier<Optional<BrokerMetrics>> brokerMetrics,
             Supplier<Optional<Long>> setAsideCount,
+            Supplier<Map<String, Long>> clockOffsets,
             JvmMetrics jvmMetrics) {
         this.endpoint = endpoint;
         this.brokerMetrics = brokerMetrics;
         this.setAsideCount = setAsideCount;
+        this.clockOffsets = clockOffsets;
         this.jvmMetrics = jvmMetrics;
     }
 
@@ -76,6 +81,12 @@ final class MetricsServlet extends HttpServlet {
         BrokerMetrics broker = brokerMetrics.get().orElse(null);
         if (broker != null) {
             broker.write(broker.scrape(selection, SCRAPE_TIMEOUT), selection, out);
+            out.general()
+                    .labelled(clockOffsets.get().entrySet(), offset -> Labels.of("peer", offset.getKey()))
+                    .gauge(
+                            "leveret_clock_offset_seconds",
+                            "How far the clock of a node is ahead of this node's",
+                            offset -> offset.getValue() / 1000.0);
             out.general().gauge("leveret_metrics_failed", "Series that this scrape had to leave out", out.failures());
         }
         out.general().flag("leveret_node_running", "0 while the broker is stopped or waits to start", broker != null);

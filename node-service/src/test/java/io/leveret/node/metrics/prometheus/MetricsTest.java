@@ -82,7 +82,8 @@ class MetricsTest {
     }
 
     private static MetricsServer serve(List<MetricsEndpoint> endpoints) {
-        return new MetricsServer(endpoints, node::metrics, node::setAsideMessageCount);
+        return new MetricsServer(
+                endpoints, node::metrics, node::setAsideMessageCount, () -> Map.of("rabbit@other", -90_000L));
     }
 
     @AfterAll
@@ -200,6 +201,11 @@ class MetricsTest {
                     .forEach(label -> absent.add(name + "{" + label + "}"));
         }
         return absent;
+    }
+
+    @Test
+    void reportsClockOffsetsInSeconds() throws Exception {
+        assertThat(get("/metrics")).contains("leveret_clock_offset_seconds{peer=\"rabbit@other\"} -90.0");
     }
 
     @Test

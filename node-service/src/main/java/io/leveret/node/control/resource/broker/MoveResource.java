@@ -265,6 +265,8 @@ public final class MoveResource {
         List<MoveView> moves = resources
                 .cluster()
                 .collectAll(resources.context().moves().movesFrom(name), localPath(request), MoveView.class);
+        Map<String, Long> offsets = resources.cluster().clockOffsets();
+        moves.replaceAll(move -> move.minusClockOffset(offsets.getOrDefault(move.node(), 0L)));
         moves.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
         return moves;
     }

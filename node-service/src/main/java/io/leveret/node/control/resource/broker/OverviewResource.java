@@ -213,7 +213,7 @@ public final class OverviewResource {
                 report == null ? null : counters(report),
                 report == null ? null : report.memory(),
                 context.store().cluster().isDraining(node.name()),
-                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside());
+                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside(), report == null ? null : resources.cluster().clockOffsets().get(report.node()));
     }
 
     private static @Nullable CounterSet counters(NodeReport report) {
