@@ -26,6 +26,7 @@ public abstract class CtlTest {
 
     public final Map<String, String> answers = new HashMap<>();
     public final List<String> requests = new ArrayList<>();
+    public final Map<String, String> responseHeaders = new HashMap<>();
     public HttpServer server;
     public volatile int version = ControlVersion.CURRENT;
     /** Runs after the response to a signed request is chosen, so it can change the next one. */
@@ -70,6 +71,7 @@ public abstract class CtlTest {
         String answer = !isSigned
                 ? "401 {\"error\":\"" + ControlSignature.REFUSED + "\",\"reason\":\"another secret\"}"
                 : answers.getOrDefault(request, "404 {\"error\":\"Object Not Found\",\"reason\":\"Not Found\"}");
+        responseHeaders.forEach(exchange.getResponseHeaders()::set);
         afterRequest.run();
         byte[] bytes = answer.substring(3).strip().getBytes(UTF_8);
         exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), bytes.length == 0 ? -1 : bytes.length);

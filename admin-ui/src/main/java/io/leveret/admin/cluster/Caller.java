@@ -1,5 +1,7 @@
 package io.leveret.admin.cluster;
 
+import java.util.List;
+
 /** The user who sent the current HTTP request. Name, identity and credential are empty before login. */
 public interface Caller {
     /** Returns the display name, which is not unique across backends. */
@@ -13,4 +15,7 @@ public interface Caller {
 
     /** Returns the source of the request: "page" or "api". */
     String via();
+
+    /** Called when a result for this caller lacks the share of some nodes. */
+    default void onMissingNodes(List<String> nodes) {}
 }

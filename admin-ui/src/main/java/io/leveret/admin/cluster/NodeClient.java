@@ -8,6 +8,7 @@ import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.control.HttpTransport;
+import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.control.SignedClient;
 import java.io.IOException;
@@ -181,11 +182,11 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Returns how far the clock of the node that responded last is ahead of the admin's, or 0 if that is unknown. */
-long clockOffsetMillis() {
-return Objects.requireNonNullElse(client.clockOffsets().get(nodes.get(preferredIndex.get())), 0L);
-}
+    long clockOffsetMillis() {
+        return Objects.requireNonNullElse(client.clockOffsets().get(nodes.get(preferredIndex.get())), 0L);
+    }
 
-/** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
+    /** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
     <T> void switchNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
         int first = preferredIndex.get();
@@ -315,6 +316,10 @@ return Objects.requireNonNullElse(client.clockOffsets().get(nodes.get(preferredI
 
     private ControlResponse requireSuccess(ControlResponse response) {
         if (response.status() < 400) {
+            List<String> missingNodes = MissingNodes.parse(response.header(MissingNodes.HEADER));
+            if (!missingNodes.isEmpty()) {
+                caller.onMissingNodes(missingNodes);
+            }
             return response;
         }
         throwIfSecretRejected(response);

@@ -1,6 +1,10 @@
 package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.Caller;
+import io.leveret.model.control.MissingNodes;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.core.Authentication;
@@ -43,5 +47,19 @@ class RequestCaller implements Caller {
                         && RequestPaths.of(attributes.getRequest()).startsWith("/api/")
                 ? "api"
                 : "page";
+    }
+
+    /** Adds the nodes to the header of the current response, which the page layout also reads. */
+    @Override
+    public void onMissingNodes(List<String> nodes) {
+        HttpServletResponse response =
+                RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes
+                        ? attributes.getResponse()
+                        : null;
+        if (response != null) {
+            List<String> all = new ArrayList<>(nodes);
+            all.addAll(MissingNodes.parse(response.getHeader(MissingNodes.HEADER)));
+            response.setHeader(MissingNodes.HEADER, MissingNodes.format(all));
+        }
     }
 }

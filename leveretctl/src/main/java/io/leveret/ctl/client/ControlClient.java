@@ -1,5 +1,9 @@
 package io.leveret.ctl.client;
 
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.List;
+import java.util.Set;
+import io.leveret.model.control.MissingNodes;
 import io.leveret.model.Causes;
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
@@ -29,7 +33,8 @@ public final class ControlClient {
     private final boolean requireTls;
     private final int timeoutMillis;
     private final NamesToEscape namesToEscape;
-    private @Nullable SignedClient signedClient;
+    private final Set<String> missingNodes = new ConcurrentSkipListSet<>();
+private @Nullable SignedClient signedClient;
 
     /** Creates a client. The secret is read lazily, as some commands send no request. A timeout of 0 is infinite. */
     public ControlClient(
@@ -54,7 +59,12 @@ public final class ControlClient {
         return new ControlClient(other, secret, requireTls, timeoutMillis, namesToEscape);
     }
 
-    public NamesToEscape namesToEscape() {
+    /** Returns the nodes whose share any response so far has lacked. */
+public List<String> missingNodes() {
+return List.copyOf(missingNodes);
+}
+
+public NamesToEscape namesToEscape() {
         return namesToEscape;
     }
 
@@ -177,6 +187,7 @@ public final class ControlClient {
                         address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
         ControlResponse raw = signedClient().send(request, UrlTransport::send);
+missingNodes.addAll(MissingNodes.parse(raw.header(MissingNodes.HEADER)));
         return new Response(
                 raw.status(), parseOrMissing(raw.body()), ControlVersion.of(raw.header(ControlVersion.HEADER)), path);
     }

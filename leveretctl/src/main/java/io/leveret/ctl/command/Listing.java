@@ -80,6 +80,11 @@ public final class Listing {
     }
 
     private void print(boolean isList) {
+        List<String> missingNodes = call.client().missingNodes();
+        // Provisioning tools parse both streams in quiet mode.
+        if (!missingNodes.isEmpty() && !call.has("quiet") && !call.has("silent")) {
+            call.warn("the result may be incomplete: no data from " + String.join(", ", missingNodes));
+        }
         switch (call.formatter()) {
             case "json" -> printJson(isList);
             case "json_stream" -> rows.forEach(row -> call.printRow(json(row)));

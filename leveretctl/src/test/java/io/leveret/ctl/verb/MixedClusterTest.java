@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
 import io.leveret.ctl.client.CtlException;
+import io.leveret.model.control.MissingNodes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,12 +79,24 @@ class MixedClusterTest extends CtlTest {
         assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"unreachable_ports\":[{");
     }
 
-@Test
-void statusReportsClockSkewOfTheNodesThatMeasureIt() {
-assertThat(run("cluster_status").out()).doesNotContain("Clock skew");
-answers.put("GET /nodes", """
+    @Test
+    void statusReportsClockSkewOfTheNodesThatMeasureIt() {
+        assertThat(run("cluster_status").out()).doesNotContain("Clock skew");
+        answers.put("GET /nodes", """
                 200 [{"name":"a","clock_offset_ms":0},{"name":"b","clock_offset_ms":-89996},{"name":"old"}]""");
-assertThat(run("cluster_status").out()).contains("Clock skew", "Node: b, clock offset: -90.0 s").doesNotContain("old, clock");
-assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"clock_offsets_ms\":{\"a\":0,\"b\":-89996}");
-}
+        assertThat(run("cluster_status").out())
+                .contains("Clock skew", "Node: b, clock offset: -90.0 s")
+                .doesNotContain("old, clock");
+        assertThat(run("cluster_status", "--formatter", "json").out())
+                .contains("\"clock_offsets_ms\":{\"a\":0,\"b\":-89996}");
+    }
+
+    @Test
+    void listWarnsOfMissingNodesUnlessQuiet() {
+        answers.put("GET /connections", "200 []");
+        assertThat(run("list_connections").err()).isEmpty();
+        responseHeaders.put(MissingNodes.HEADER, "b, c");
+        assertThat(run("list_connections").err()).contains("incomplete: no data from b, c");
+        assertThat(run("list_connections", "-q").err()).isEmpty();
+    }
 }

@@ -27,6 +27,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.MissingNodeCollector;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
@@ -293,9 +294,11 @@ class PeersTest {
                 "[{\"node\":\"c\",\"protocol\":\"amqp\",\"ip_address\":\"::\",\"port\":5672}]");
         bothAsked.countDown();
         servers.get(PEERS.get(0)).stop(0);
+        MissingNodeCollector.reset();
         assertThat(OverviewResource.listeners(cluster()))
                 .extracting(ListenerView::node)
                 .containsExactly("a", "c");
+        assertThat(MissingNodeCollector.nodes()).containsExactly("b");
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param compatibleVersion the version of RabbitMQ that Leveret is compatible with; tools check it
  * @param churnRates counts of opened and closed connections and channels, and declared, created and deleted queues
+ * @param missingNodes the nodes whose share the totals lack, or null if they are complete
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record OverviewView(
@@ -33,7 +34,53 @@ public record OverviewView(
         @JsonProperty("statistics_db_event_queue") int statisticsBacklog,
         String node,
         List<ListenerView> listeners,
-        List<Object> contexts) {
+        List<Object> contexts,
+        @JsonProperty("missing_nodes") @Nullable List<String> missingNodes) {
+    /** Creates an overview whose totals are complete. */
+    public OverviewView(
+            String managementVersion,
+            String ratesMode,
+            Map<String, List<Integer>> sampleRetention,
+            List<NamedFeature> exchangeTypes,
+            String productVersion,
+            String productName,
+            String compatibleVersion,
+            String clusterName,
+            String runtimeVersion,
+            String runtimeFullVersion,
+            boolean isStatsDisabled,
+            boolean isQueueTotalsEnabled,
+            MessageStats messageStats,
+            @Nullable CounterSet churnRates,
+            QueueTotals queueTotals,
+            ObjectTotals objectTotals,
+            int statisticsBacklog,
+            String node,
+            List<ListenerView> listeners,
+            List<Object> contexts) {
+        this(
+                managementVersion,
+                ratesMode,
+                sampleRetention,
+                exchangeTypes,
+                productVersion,
+                productName,
+                compatibleVersion,
+                clusterName,
+                runtimeVersion,
+                runtimeFullVersion,
+                isStatsDisabled,
+                isQueueTotalsEnabled,
+                messageStats,
+                churnRates,
+                queueTotals,
+                objectTotals,
+                statisticsBacklog,
+                node,
+                listeners,
+                contexts,
+                null);
+    }
 
     public record QueueTotals(
             long messages,

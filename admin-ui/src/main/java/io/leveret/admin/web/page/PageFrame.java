@@ -9,6 +9,8 @@ import io.leveret.model.control.QueueGroup;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The model for the top bar, menus and footer of every page. Cluster data is loaded lazily. Not thread-safe. */
@@ -21,6 +23,7 @@ public final class PageFrame {
     private final Instant now;
     private final PageQuery query;
     private final Supplier<StatusBar> barLoader;
+    private final Supplier<List<String>> missingNodes;
     private @Nullable StatusBar bar;
 
     /** Creates the model. An empty {@code selectedVhost} means all, and a {@code refreshSeconds} of 0 means never. */
@@ -30,13 +33,15 @@ public final class PageFrame {
             int refreshSeconds,
             Instant now,
             PageQuery query,
-            Supplier<StatusBar> barLoader) {
+            Supplier<StatusBar> barLoader,
+            Supplier<List<String>> missingNodes) {
         this.user = user;
         this.selectedVhost = selectedVhost;
         this.refreshSeconds = refreshSeconds;
         this.now = now;
         this.query = query;
         this.barLoader = barLoader;
+        this.missingNodes = missingNodes;
     }
 
     /** The cluster state for the top bar and footer, with the alarm titles and the vhosts the user may select. */
@@ -83,6 +88,15 @@ public final class PageFrame {
 
     public List<String> alarms() {
         return bar().alarms();
+    }
+
+    /** Names the nodes that are down or did not respond to a query for this page. Empty if there are none. */
+    public String missingNodes() {
+        return Stream.concat(cluster().down().stream(), missingNodes.get().stream())
+                .distinct()
+                .sorted()
+                .map(cluster()::shortName)
+                .collect(Collectors.joining(", "));
     }
 
     public List<String> vhosts() {

@@ -10,12 +10,14 @@ import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.StandbyView;
 import io.leveret.model.view.Verdict;
 import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
@@ -71,7 +73,7 @@ class PageFrameAdvice implements ClusterCache {
 
     /** Creates the model for the page layout. A POST usually redirects, so it loads the cluster state lazily. */
     @ModelAttribute("frame")
-    PageFrame frame(HttpServletRequest request, SignedInUser user) {
+    PageFrame frame(HttpServletRequest request, HttpServletResponse response, SignedInUser user) {
         String refreshSeconds = preference(request, REFRESH_PARAMETER, "5");
         PageFrame frame = new PageFrame(
                 user,
@@ -79,7 +81,8 @@ class PageFrameAdvice implements ClusterCache {
                 refreshSeconds.matches("[0-9]{1,4}") ? Integer.parseInt(refreshSeconds) : 5,
                 clock.instant(),
                 PageQuery.of(request),
-                () -> bar(user));
+                () -> bar(user),
+                () -> MissingNodes.parse(response.getHeader(MissingNodes.HEADER)));
         if (!request.getMethod().equals("POST")) {
             // Load eagerly, because an error page cannot be shown once the template has started rendering.
             frame.bar();

@@ -1,15 +1,16 @@
 package io.leveret.node.control.http;
 
-import io.leveret.node.runtime.NodeClock;
-import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.control.ApiError;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
+import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.NodeClock;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -49,10 +50,11 @@ public final class ControlServlet extends HttpServlet {
     private final transient Tickets tickets;
     private final transient Routes routes;
     private final transient Supplier<MessagePool> pool;
-private final transient NodeClock clock;
+    private final transient NodeClock clock;
 
-    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, NodeClock clock, Supplier<MessagePool> pool) {
-this.clock = clock;
+    public ControlServlet(
+            RequestGuard guard, Tickets tickets, Routes routes, NodeClock clock, Supplier<MessagePool> pool) {
+        this.clock = clock;
         this.guard = guard;
         this.tickets = tickets;
         this.routes = routes;
@@ -62,12 +64,17 @@ this.clock = clock;
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         response.setHeader(ClockOffsets.HEADER, Long.toString(clock.currentTimeMillis()));
-response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
+        response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
         try (MessagePool.Share share = pool.get().share(MessagePool.Use.REQUESTS)) {
             HandlerResponse result = handleAndMapErrors(request, new RequestMemory(share));
             // Issue the id last, so that it cannot expire while a large body is drained.
             response.setHeader(Receivers.HEADER, guard.issueReceiverId());
+            if (!MissingNodeCollector.nodes().isEmpty()) {
+                response.setHeader(MissingNodes.HEADER, MissingNodes.format(MissingNodeCollector.nodes()));
+            }
             write(result, response);
+        } finally {
+            MissingNodeCollector.reset();
         }
     }
 

@@ -14,6 +14,7 @@ import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.MissingNodeCollector;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.PeerLinkStatus;
@@ -49,7 +50,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Gives API handlers a cluster-wide view: the cluster metadata, and statistics collected from the live nodes. */
 public final class ClusterView {
-    /** Nodes that do not respond within this time are omitted from listings. */
+    /** Nodes that do not respond within this time are omitted from listings, and reported as missing. */
     private static final long REPORT_TIMEOUT_MILLIS = 3_000;
     /** How long to wait for up-to-date cluster metadata before falling back to this node's local copy. */
     private static final long METADATA_TIMEOUT_MILLIS = 1_000;
@@ -213,26 +214,22 @@ public final class ClusterView {
 
     /** Collects the reports of all live nodes, omitting those that do not respond. */
     public List<NodeReport> reports(Set<Part> parts, Selection selection) {
-        return gather(localReport(parts, selection), node -> fetchReport(node, parts, selection));
+        return gather(() -> localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
     /** POSTs a query to the other live nodes, and returns the local result followed by their successful responses. */
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
-        return gather(local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
+        return gather(
+                () -> local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
     }
 
     /** Like {@link #queryAll}, but computes the local result on the calling thread while the others compute theirs. */
     public <T> List<T> queryAllBlocking(Supplier<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
-        List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
-        otherLiveNodes()
-                .forEach(node ->
-                        futures.add(query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type))));
-        futures.add(0, CompletableFuture.completedFuture(local.get()));
-        return awaitResponses(futures, REPORT_TIMEOUT_MILLIS).stream()
-                .filter(Objects::nonNull)
-                .toList();
+        return gather(
+                () -> CompletableFuture.completedFuture(local.get()),
+                node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
     }
 
     /** Sends a read-only request. Completes with null unless the response has status 200. */
@@ -243,13 +240,42 @@ public final class ClusterView {
                 .<@Nullable T>thenApply(response -> response == null ? null : parser.apply(response));
     }
 
-    private <T> List<T> gather(CompletableFuture<T> local, Function<NodeName, CompletableFuture<@Nullable T>> sender) {
+    /** Sends the requests, then starts the local query. Returns the results that arrive, with the local one first. */
+    private <T> List<T> gather(
+            Supplier<CompletableFuture<T>> local, Function<NodeName, CompletableFuture<@Nullable T>> sender) {
+        List<NodeName> nodes = new ArrayList<>(otherLiveNodes());
         List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
-        futures.add(local.thenApply(response -> response));
-        otherLiveNodes().forEach(node -> futures.add(sender.apply(node)));
-        return awaitResponses(futures, REPORT_TIMEOUT_MILLIS).stream()
-                .filter(Objects::nonNull)
-                .toList();
+        nodes.forEach(node -> futures.add(sender.apply(node)));
+        nodes.add(0, context.store().localNode());
+        futures.add(0, local.get().thenApply(response -> response));
+        return List.copyOf(awaitByNode(nodes, futures).values());
+    }
+
+    /** Waits for one response per node, and reports the nodes without one as missing. */
+    private static <T> Map<NodeName, T> awaitByNode(
+            List<NodeName> nodes, List<CompletableFuture<@Nullable T>> futures) {
+        List<@Nullable T> responses = awaitResponses(futures, REPORT_TIMEOUT_MILLIS);
+        Map<NodeName, T> byNode = new LinkedHashMap<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            T response = responses.get(i);
+            if (response == null) {
+                MissingNodeCollector.add(nodes.get(i));
+            } else {
+                byNode.put(nodes.get(i), response);
+            }
+        }
+        return byNode;
+    }
+
+    /** Reports the stopped nodes that store leaderless queues of a vhost as missing, since nobody counts those. */
+    public static void reportUncountedNodes(ClusterImage image, VhostName vhost) {
+        if (!image.nodes().keySet().stream().allMatch(image::isLive)) {
+            image.placements(vhost).stream()
+                    .filter(placement -> placement.leader() == null)
+                    .flatMap(placement -> placement.nodes().stream())
+                    .filter(node -> !image.isLive(node))
+                    .forEach(MissingNodeCollector::add);
+        }
     }
 
     private CompletableFuture<@Nullable NodeReport> fetchReport(NodeName node, Set<Part> parts, Selection selection) {
@@ -308,16 +334,19 @@ public final class ClusterView {
     }
 
     /** Returns the known offsets of the live nodes' clocks from this node's, in milliseconds by node name. */
-public Map<String, Long> clockOffsets() {
-Map<String, Long> offsets = new HashMap<>(Map.of(context.store().localNode().value(), 0L));
-for (NodeName node : otherLiveNodes()) {
-Long offset = peers.clockOffsetMillis(context.store().cluster(), node);
-if (offset != null) { offsets.put(node.value(), offset); }
-}
-return offsets;
-}
+    public Map<String, Long> clockOffsets() {
+        Map<String, Long> offsets =
+                new HashMap<>(Map.of(context.store().localNode().value(), 0L));
+        for (NodeName node : otherLiveNodes()) {
+            Long offset = peers.clockOffsetMillis(context.store().cluster(), node);
+            if (offset != null) {
+                offsets.put(node.value(), offset);
+            }
+        }
+        return offsets;
+    }
 
-public List<NodeName> otherLiveNodes() {
+    public List<NodeName> otherLiveNodes() {
         return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 
@@ -337,15 +366,7 @@ public List<NodeName> otherLiveNodes() {
         for (NodeName node : orderedNodes) {
             futures.add(query(node, "GET", path, new byte[0], Json::parse));
         }
-        List<@Nullable JsonNode> responses = awaitResponses(futures, REPORT_TIMEOUT_MILLIS);
-        Map<NodeName, JsonNode> byNode = new LinkedHashMap<>();
-        for (int i = 0; i < orderedNodes.size(); i++) {
-            JsonNode response = responses.get(i);
-            if (response != null) {
-                byNode.put(orderedNodes.get(i), response);
-            }
-        }
-        return byNode;
+        return awaitByNode(orderedNodes, futures);
     }
 
     /** Returns the given report sections, plus {@code RECENT} if the request accepts cached statistics. */

@@ -18,6 +18,7 @@ import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
+import io.leveret.node.control.http.MissingNodeCollector;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.spi.ControlContext;
@@ -109,6 +110,10 @@ public final class OverviewResource {
             boolean skipStats) {
         ClusterView cluster = resources.cluster();
         ControlContext context = cluster.context();
+        if (!skipStats) {
+            vhosts.forEach(vhost -> ClusterView.reportUncountedNodes(image, vhost));
+        }
+        List<String> missingNodes = MissingNodeCollector.nodes();
         return new OverviewView(
                 RabbitMq.VERSION,
                 "basic",
@@ -146,7 +151,8 @@ public final class OverviewResource {
                 0,
                 context.store().localNode().value(),
                 skipStats ? List.of() : listeners(cluster),
-                List.of());
+                List.of(),
+                missingNodes.isEmpty() ? null : missingNodes);
     }
 
     public static <T> List<T> flatten(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> extractor) {
@@ -213,7 +219,8 @@ public final class OverviewResource {
                 report == null ? null : counters(report),
                 report == null ? null : report.memory(),
                 context.store().cluster().isDraining(node.name()),
-                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside(), report == null ? null : resources.cluster().clockOffsets().get(report.node()));
+                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside(),
+                report == null ? null : resources.cluster().clockOffsets().get(report.node()));
     }
 
     private static @Nullable CounterSet counters(NodeReport report) {

@@ -97,6 +97,9 @@ public final class VhostResource {
     }
 
     private static VhostView view(VhostDefinition vhost, ClusterImage image, List<NodeReport> reports) {
+        if (!reports.isEmpty()) {
+            ClusterView.reportUncountedNodes(image, vhost.name());
+        }
         List<QueueReport> queues = new ArrayList<>();
         reports.forEach(node -> {
             if (node.queues() != null) {
