@@ -159,6 +159,9 @@ public final class LeveretCtl {
                 isTlsRequired(),
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
                 namesToEscape);
+        if (address.isPortAssumed(env)) {
+            client = client.locateOnHost();
+        }
         return new Invocation(program, parsed.positionals(), parsed.options(), client, out, err, env, rawEnv);
     }
 

@@ -6,6 +6,7 @@ import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.config.PortAssigner;
 import io.leveret.node.config.StompSettings;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.FatalFaultHandler;
@@ -56,7 +57,7 @@ public final class NodeApplication {
             NodeLog.configure(
                     settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
                     settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));
-            config = NodeConfig.fromEnvironment(settings.environment());
+            config = PortAssigner.configure(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
             exitWithError(EXIT_CONFIG, e);
             return;

@@ -49,6 +49,12 @@ public record MemberAddress(
                 : Stream.of(list.split(",")).map(entry -> parse(entry.strip())).toList();
     }
 
+    /** Returns this address with all four ports raised by the offset. */
+    public MemberAddress plusPortOffset(int offset) {
+        return new MemberAddress(
+                name, host, linkPort + offset, hazelcastPort + offset, raftPort + offset, controlPort + offset);
+    }
+
     /** The address of the control API, as {@code host:port}. */
     public String control() {
         return host + ":" + controlPort;

@@ -1,20 +1,21 @@
 package io.leveret.ctl.client;
 
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.List;
-import java.util.Set;
-import io.leveret.model.control.MissingNodes;
 import io.leveret.model.Causes;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
+import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.SignedClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class ControlClient {
     private final int timeoutMillis;
     private final NamesToEscape namesToEscape;
     private final Set<String> missingNodes = new ConcurrentSkipListSet<>();
-private @Nullable SignedClient signedClient;
+    private @Nullable SignedClient signedClient;
 
     /** Creates a client. The secret is read lazily, as some commands send no request. A timeout of 0 is infinite. */
     public ControlClient(
@@ -59,12 +60,35 @@ private @Nullable SignedClient signedClient;
         return new ControlClient(other, secret, requireTls, timeoutMillis, namesToEscape);
     }
 
-    /** Returns the nodes whose share any response so far has lacked. */
-public List<String> missingNodes() {
-return List.copyOf(missingNodes);
-}
+    /**
+     * Returns a client for the named node if this address belongs to another member on the same host. Only one node of
+     * a host has the default port, and a command for any other must not run there.
+     */
+    public ControlClient locateOnHost() {
+        JsonNode cluster;
+        try {
+            cluster = request("GET", "/node/process/cluster", null).body();
+        } catch (NodeUnreachableException | CtlException e) {
+            return this; // the command reports the failure, or waits for the node
+        }
+        String responder = cluster.path("node").asString("");
+        if (responder.equals(node()) || !responder.endsWith("@" + address.host())) {
+            return this;
+        }
+        return cluster.path("members").values().stream()
+                .map(member -> MemberAddress.parse(member.asString("")))
+                .filter(member -> member.name().value().equals(node()))
+                .findFirst()
+                .map(member -> forNode(new NodeAddress(node(), address.host(), member.controlPort())))
+                .orElse(this);
+    }
 
-public NamesToEscape namesToEscape() {
+    /** Returns the nodes whose share any response so far has lacked. */
+    public List<String> missingNodes() {
+        return List.copyOf(missingNodes);
+    }
+
+    public NamesToEscape namesToEscape() {
         return namesToEscape;
     }
 
@@ -187,7 +211,7 @@ public NamesToEscape namesToEscape() {
                         address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
         ControlResponse raw = signedClient().send(request, UrlTransport::send);
-missingNodes.addAll(MissingNodes.parse(raw.header(MissingNodes.HEADER)));
+        missingNodes.addAll(MissingNodes.parse(raw.header(MissingNodes.HEADER)));
         return new Response(
                 raw.status(), parseOrMissing(raw.body()), ControlVersion.of(raw.header(ControlVersion.HEADER)), path);
     }

@@ -2,6 +2,7 @@ package io.leveret.ctl.client;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.Values;
+import io.leveret.model.settings.PortRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  * <ol>
  * <li>{@code LEVERET_CONTROL}, as host:port
  * <li>the node's entry in {@code LEVERET_INITIAL_MEMBERS}, which is set in a node's container
+ * <li>the node's entry in this host's {@link PortRegistry}
  * <li>if {@code LEVERET_NODE_NAME} is set: the default port, on the local cluster interface or the other node's host
  * <li>the convention of {@code bin/leveret} that node {@code <letters>N@host} listens on port 15680+N of its host
  * </ol>
@@ -45,6 +47,11 @@ public record NodeAddress(String node, String host, int port) {
                 return new NodeAddress(memberName, member.host(), member.controlPort());
             }
         }
+        String sibling = name.contains("@") ? name : name + "@" + localNode.substring(localNode.indexOf('@') + 1);
+        Integer offset = PortRegistry.findOffset(env, sibling);
+        if (offset != null && !sibling.equals(localNode)) {
+            return new NodeAddress(sibling, sibling.substring(sibling.indexOf('@') + 1), DEFAULT_PORT + offset);
+        }
         if (name.equals(localNode)) {
             return new NodeAddress(localNode, env.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), DEFAULT_PORT);
         }
@@ -53,6 +60,16 @@ public record NodeAddress(String node, String host, int port) {
             return new NodeAddress(node, LOOPBACK, conventionalPort(node));
         }
         return new NodeAddress(node, host, localNode.isEmpty() ? conventionalPort(node) : DEFAULT_PORT);
+    }
+
+    /** Whether this is a node of another host, whose port no setting gives. */
+    public boolean isPortAssumed(Map<String, String> env) {
+        return env.getOrDefault("LEVERET_CONTROL", "").isBlank()
+                && !host.equals(LOOPBACK)
+                && !node.equals(env.get("LEVERET_NODE_NAME"))
+                && members(env).stream()
+                        .noneMatch(member -> member.name().value().equals(node))
+                && PortRegistry.findOffset(env, node) == null;
     }
 
     /** Returns host:port for use in a URL. */

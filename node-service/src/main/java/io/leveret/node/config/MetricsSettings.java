@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.Values;
+import io.leveret.model.settings.PortRegistry;
 import io.leveret.node.metrics.prometheus.MetricsEndpoint;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ public final class MetricsSettings {
     public static List<MetricsEndpoint> read(EnvironmentSettings env) {
         String tlsPort = env.string(TLS_PORT, NONE);
         // Enabling TLS disables the plaintext port by default, since it would expose the same metrics.
-        String port = env.string(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
+        String port = env.string(PORT, tlsPort.equals(NONE) ? Integer.toString(PortRegistry.METRICS_PORT) : NONE);
         List<MetricsEndpoint> endpoints = new ArrayList<>();
         if (!port.equals(NONE)) {
             endpoints.add(endpoint(env, EnvironmentSettings.port(PORT, port), null));

@@ -150,6 +150,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         report.checkClusterTls(vars);
         warnUnusedBackends(settings, vars, report);
         StateDirectory.applyDefaults(vars, report);
+        PortRegistry.apply(vars);
         return vars;
     }
 

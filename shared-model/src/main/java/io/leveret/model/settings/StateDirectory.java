@@ -83,7 +83,7 @@ final class StateDirectory {
         }
     }
 
-    private static boolean hasData(String dir) {
+    static boolean hasData(String dir) {
         return Files.exists(Path.of(dir, "identity"));
     }
 }
