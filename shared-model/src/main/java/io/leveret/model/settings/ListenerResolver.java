@@ -203,8 +203,8 @@ final class ListenerResolver {
                 .anyMatch(name -> vars.containsKey(name) || fromEnv(name) != null);
         if (!isConfigured && !plugins.contains("rabbitmq_prometheus")) {
             report.warnings()
-                    .add(file + ": rabbitmq_prometheus is not listed, but port 15692 serves metrics without a login."
-                            + " To close it, set prometheus.tcp.listener = none");
+                    .add(file + ": rabbitmq_prometheus is not listed, but the metrics port (15692 by default)"
+                            + " is open without a login. To close it, set prometheus.tcp.listener = none");
         }
     }
 
