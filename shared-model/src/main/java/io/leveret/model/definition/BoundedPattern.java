@@ -4,6 +4,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.definition.PatternAnalyzer.PatternRejectedException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -39,20 +40,25 @@ public final class BoundedPattern {
     /** The RE2 fallback, created lazily because few expressions ever need it. */
     private volatile @Nullable LinearPattern fallback;
 
-    private BoundedPattern(String expression, PatternAnalyzer analysis) {
+    private BoundedPattern(String expression, PatternAnalyzer analysis, UnaryOperator<String> dialect) {
         this.expression = expression;
-        this.pattern = Pattern.compile(analysis.toJavaSyntax(), Pattern.UNIX_LINES);
+        this.pattern = Pattern.compile(dialect.apply(analysis.toJavaSyntax()), Pattern.UNIX_LINES);
         this.maxReads = Math.min(MAX_READS, MAX_STEPS / analysis.idleSteps());
     }
 
     /** Compiles an expression. Throws {@link IllegalArgumentException} if it is invalid or too expensive to match. */
-    @SuppressWarnings("IllegalCatch") // the JDK's parser also throws undocumented exceptions
     public static BoundedPattern compile(String expression) {
+        return compile(expression, UnaryOperator.identity());
+    }
+
+    /** @param dialect rewrites the expression in the syntax of {@link Pattern}. The RE2 fallback ignores it. */
+    @SuppressWarnings("IllegalCatch") // the JDK's parser also throws undocumented exceptions
+    static BoundedPattern compile(String expression, UnaryOperator<String> dialect) {
         if (expression.length() > MAX_EXPRESSION_LENGTH) {
             throw new PatternRejectedException("longer than " + MAX_EXPRESSION_LENGTH + " characters");
         }
         try {
-            return new BoundedPattern(expression, new PatternAnalyzer(expression));
+            return new BoundedPattern(expression, new PatternAnalyzer(expression), dialect);
         } catch (PatternRejectedException | PatternSyntaxException e) {
             throw e;
         } catch (RuntimeException e) {

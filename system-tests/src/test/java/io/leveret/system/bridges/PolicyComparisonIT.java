@@ -3,6 +3,7 @@ package io.leveret.system.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.OnSharedCluster;
@@ -56,7 +57,7 @@ class PolicyComparisonIT {
             List<String> differing = there.keySet().stream()
                     .filter(queue -> !there.get(queue).equals(here.get(queue)))
                     .toList();
-            assertThat(differing).contains("dead-letter-strategy.classic", "queue-mode.quorum");
+            assertThat(differing).contains("dead-letter-strategy.classic", "queue-mode.quorum", "0-短信");
             assertThat(check.out()).contains(differing.size() + " queues get another policy");
             assertThat(there.keySet())
                     .filteredOn(queue -> check.out().matches("(?sm).*^queues\\s+/\\s+" + queue + "\\s+different.*"))
@@ -87,7 +88,22 @@ class PolicyComparisonIT {
                 assertThat(put(rabbit, "queues/%2F/" + key + "." + type, queue)).isTrue();
             }
         }
-        return 2 * known.size();
+        return 2 * known.size() + declareNonAsciiQueues(rabbit);
+    }
+
+    private static int declareNonAsciiQueues(RabbitMqCluster rabbit) throws Exception {
+        List<String> patterns = List.of("\\\\w+", "\\\\w+$", "\\\\S+$", "..$", "[[:alpha:]]", "[订]", "短信");
+        List<String> names = List.of("短信", "计划", "你好", "über");
+        for (int i = 0; i < patterns.size(); i++) {
+            String policy =
+                    "{'pattern':'^%s-%s','priority':1,'definition':{'max-length':5}}".formatted(i, patterns.get(i));
+            assertThat(put(rabbit, "policies/%2F/bytes" + i, policy)).isTrue();
+            for (String name : names) {
+                assertThat(put(rabbit, "queues" + PercentEncoding.path("/", i + "-" + name), "{'durable':true}"))
+                        .isTrue();
+            }
+        }
+        return patterns.size() * names.size();
     }
 
     private static boolean put(RabbitMqCluster rabbit, String path, String body) throws Exception {

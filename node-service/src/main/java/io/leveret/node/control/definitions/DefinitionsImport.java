@@ -77,6 +77,7 @@ public final class DefinitionsImport {
         new TopologyImportPlanner(plan, notes).planAll(file);
         settings.planAfterQueues();
         ImportNotes.checkPolicyMatches(file.entries("policies"), plan.image());
+        PatternReview.addNotes(file);
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
         review.notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
         return new DefinitionsImport(context.store(), file, plan, review);

@@ -117,10 +117,7 @@ final class PolicyComparison {
             causes.add(localClause + (names.isEmpty() ? ", and none at the source" : " instead of " + quotedNames)
                     + ", because "
                     + describeCause(
-                            group,
-                            sourceCandidates,
-                            localName == null ? null : group.local.get(localName),
-                            queue.type()));
+                            group, sourceCandidates, localName == null ? null : group.local.get(localName), queue));
         }
     }
 
@@ -128,10 +125,14 @@ final class PolicyComparison {
             PolicyGroup group,
             List<PolicyDefinition> sourceCandidates,
             @Nullable PolicyDefinition localPolicy,
-            QueueType type) {
+            QueueDefinition queue) {
+        QueueType type = queue.type();
         for (PolicyDefinition candidate : sourceCandidates) {
             if (!candidate.equals(group.local.get(candidate.name()))) {
                 return "'" + candidate.name() + "' cannot be imported. Correct it first";
+            }
+            if (group.source.matchesDifferently(candidate, queue)) {
+                return PatternReview.CAUSE + ". Change the pattern of '" + candidate.name() + "'";
             }
             List<String> skipped = type.inapplicableKeysOf(candidate.definition());
             if (!skipped.isEmpty()) {
@@ -141,6 +142,9 @@ final class PolicyComparison {
         }
         if (localPolicy == null || !localPolicy.equals(group.source.find(localPolicy.name()))) {
             return "this cluster has policies that the source lacks. Narrow their patterns, or delete them";
+        }
+        if (group.source.matchesDifferently(localPolicy, queue)) {
+            return PatternReview.CAUSE + ". Change the pattern of '" + localPolicy.name() + "'";
         }
         String keys = SourcePolicies.unsupportedKeys(localPolicy, type);
         if (keys.isEmpty()) {

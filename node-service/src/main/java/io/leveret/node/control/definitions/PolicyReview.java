@@ -26,7 +26,7 @@ import tools.jackson.databind.node.MissingNode;
  */
 final class PolicyReview {
     private static final String NAME = "name";
-    private static final int MAX_LISTED_QUEUES = 5;
+    private static final int MAX_LISTED_NAMES = 5;
 
     private final DefinitionsFile file;
     private final DefinitionsImage image;
@@ -145,7 +145,7 @@ final class PolicyReview {
                         .formatted(
                                 type.keyword(),
                                 keys,
-                                names.isEmpty() ? "those that match" : describeQueues(names),
+                                names.isEmpty() ? "those that match" : describeNames(names),
                                 outranked == null ? "" : ", and outranks the mirroring policy '" + outranked + "'",
                                 "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, type)));
             }
@@ -168,11 +168,11 @@ final class PolicyReview {
                 .orElse(null);
     }
 
-    private static String describeQueues(List<String> queues) {
-        return queues.stream()
-                        .limit(MAX_LISTED_QUEUES)
+    static String describeNames(List<String> names) {
+        return names.stream()
+                        .limit(MAX_LISTED_NAMES)
                         .map(name -> "'" + name + "'")
                         .collect(Collectors.joining(", "))
-                + (queues.size() > MAX_LISTED_QUEUES ? " and " + (queues.size() - MAX_LISTED_QUEUES) + " more" : "");
+                + (names.size() > MAX_LISTED_NAMES ? " and " + (names.size() - MAX_LISTED_NAMES) + " more" : "");
     }
 }

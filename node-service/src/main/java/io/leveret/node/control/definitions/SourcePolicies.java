@@ -6,6 +6,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
+import io.leveret.model.definition.RabbitMqPattern;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.control.http.Json;
 import java.util.Collection;
@@ -48,6 +49,7 @@ final class SourcePolicies {
             PolicyKeys.INITIAL_CLUSTER_SIZE);
 
     private final Map<String, PolicyDefinition> byName = new HashMap<>();
+    private final Map<String, RabbitMqPattern> patterns = new HashMap<>();
     private final PolicyMatcher matcher;
     private final boolean isLeveret;
     private final boolean isRabbitMq4;
@@ -57,17 +59,16 @@ final class SourcePolicies {
         policies.forEach(policy -> byName.put(policy.name(), policy));
         this.isLeveret = file.isFromLeveret();
         this.isRabbitMq4 = file.isFromRabbitMq4();
-        // Strip the policy definitions, so that matching uses only the pattern, apply-to and priority.
+        // Strip the keys and patterns, which RabbitMQ evaluates differently. That leaves apply-to and priority.
         this.matcher = new PolicyMatcher(
                 byName.values().stream()
-                        .map(policy -> isLeveret ? policy : withoutKeys(policy))
+                        .map(policy -> isLeveret ? policy : withoutKeysAndPattern(policy))
                         .toList(),
                 List.of());
     }
 
-    private static PolicyDefinition withoutKeys(PolicyDefinition policy) {
-        return new PolicyDefinition(
-                policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), Map.of());
+    private static PolicyDefinition withoutKeysAndPattern(PolicyDefinition policy) {
+        return new PolicyDefinition(policy.vhost(), policy.name(), "", policy.applyTo(), policy.priority(), Map.of());
     }
 
     /** Parses a policy without validation, because the source broker may have applied one that Leveret rejects. */
@@ -109,6 +110,15 @@ final class SourcePolicies {
                 .word();
     }
 
+    /** Returns whether the policy's pattern matches the queue on only one of the brokers. */
+    boolean matchesDifferently(PolicyDefinition policy, QueueDefinition queue) {
+        return !isLeveret && patternOf(policy).differsFor(queue.name().value());
+    }
+
+    private RabbitMqPattern patternOf(PolicyDefinition policy) {
+        return patterns.computeIfAbsent(policy.pattern(), RabbitMqPattern::new);
+    }
+
     @Nullable
     PolicyDefinition find(String name) {
         return byName.get(name);
@@ -121,6 +131,8 @@ final class SourcePolicies {
     List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()
                 .map(policy -> Objects.requireNonNull(byName.get(policy.name())))
+                .filter(policy ->
+                        isLeveret || patternOf(policy).isIn(queue.name().value()))
                 .filter(policy -> isSupported(policy, queue.type()))
                 .toList();
         List<PolicyDefinition> tied = matching.stream()

@@ -10,6 +10,7 @@ import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -94,6 +95,35 @@ class PolicyReviewTest {
         return DefinitionsImport.plan(node.context(), DefinitionsFile.of(json), null)
                 .differences(JSON.readTree(queues.replace('\'', '"')))
                 .values();
+    }
+
+    private static String fileWithChineseQueue(String pattern) {
+        return file(HA.replace("'pattern':''", "'pattern':'" + pattern + "'")).replace("'classic'", "'短信'");
+    }
+
+    @Test
+    void namesQueuesThatAPatternMatchesOnOnlyOneBroker() {
+        assertThat(note(fileWithChineseQueue("^\\\\w+"), "短信"))
+                .isEqualTo(
+                        "it loses its mirrors. No policy applies here instead of 'ha', because RabbitMQ matches"
+                                + " non-ASCII names byte by byte, as Latin-1. Change the pattern of 'ha'. These keys differ: ha-mode");
+        assertThat(note(fileWithChineseQueue("^..$"), "短信")).contains("none at the source", "byte by byte");
+        for (String pattern : List.of("^\\\\w+$", "^短", ".*")) {
+            assertThat(note(fileWithChineseQueue(pattern), "短信")).as(pattern).isEmpty();
+        }
+    }
+
+    @Test
+    void namesPermissionsAndExchangePoliciesThatMatchOtherNames() {
+        String file = """
+                {'queues':[{'vhost':'v','name':'短信'}],'exchanges':[{'vhost':'v','name':'订单','type':'topic'}],
+                 'permissions':[{'vhost':'v','user':'guest','configure':'','write':'.*','read':'^\\\\w'}],
+                 'policies':[{'vhost':'v','name':'ae','pattern':'^\\\\w','definition':{'alternate-exchange':'x'}}]}""";
+
+        assertThat(note(file, "guest"))
+                .contains("'read' matches the queues '短信'", "'read' matches the exchanges '订单'")
+                .doesNotContain("write", "configure");
+        assertThat(note(file, "ae")).contains("'pattern' matches the exchanges '订单'");
     }
 
     @Test
