@@ -42,6 +42,9 @@ public final class BackupDirectory {
     /** Version of the backup format. Version 2 added delayed messages and messages larger than 32 MiB. */
     private static final int FORMAT = 2;
 
+    /** The version of a backup with routing keys that are not UTF-8, which release 1.2.0 must refuse to restore. */
+    static final int BINARY_KEYS_FORMAT = 3;
+
     private final Path directory;
     private final Map<String, String> checksums = new LinkedHashMap<>();
 
@@ -117,9 +120,12 @@ public final class BackupDirectory {
     }
 
     /** Writes the manifest and the checksums, which makes the backup complete and durable. */
-    public Manifest finish(List<SavedQueue> queues) throws IOException {
-        Manifest manifest =
-                new Manifest(FORMAT, UUID.randomUUID().toString(), Instant.now().toString(), queues);
+    public Manifest finish(List<SavedQueue> queues, boolean hasBinaryKeys) throws IOException {
+        Manifest manifest = new Manifest(
+                hasBinaryKeys ? BINARY_KEYS_FORMAT : FORMAT,
+                UUID.randomUUID().toString(),
+                Instant.now().toString(),
+                queues);
         write(MANIFEST, List.of(manifest).iterator());
         String lines = checksums.entrySet().stream()
                 .map(entry -> entry.getValue() + CHECKSUM_SEPARATOR + entry.getKey() + "\n")
@@ -168,9 +174,9 @@ public final class BackupDirectory {
         verifyChecksum(MANIFEST);
         JsonNode json = read(MANIFEST);
         int format = json.path("format").asInt(0);
-        if (format < 1 || format > FORMAT) {
-            throw invalidBackup(
-                    "it has format " + json.path("format") + ", and this version reads formats 1 to " + FORMAT);
+        if (format < 1 || format > BINARY_KEYS_FORMAT) {
+            throw invalidBackup("it has format " + json.path("format") + ", and this version reads formats 1 to "
+                    + BINARY_KEYS_FORMAT);
         }
         for (String name : checksums.keySet()) {
             verifyChecksum(name);

@@ -25,6 +25,7 @@ public final class BackupRestorer {
     private static final String IMPORT_PATH = "/definitions?restore=true";
 
     private static final int MAX_REDECLARATIONS = 3;
+    private static final String BINARY_KEYS_FLAG = "binary_routing_keys";
 
     private final Invocation call;
     private final BackupDirectory directory;
@@ -38,7 +39,22 @@ public final class BackupRestorer {
         this.progressKey = "leveret-restore-" + manifest.id();
     }
 
+    /** Checks the feature flag here, because a node of release 1.2.0 would ignore the bytes of the keys. */
+    private void requireBinaryKeySupport() {
+        if (call.client().get("/feature-flags").values().stream()
+                .noneMatch(flag -> flag.path("name").asString("").equals(BINARY_KEYS_FLAG)
+                        && flag.path("state").asString("").equals("enabled"))) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "The backup has routing keys that are not UTF-8, which need the feature flag " + BINARY_KEYS_FLAG
+                            + ". Upgrade all nodes.");
+        }
+    }
+
     public void run() throws IOException {
+        if (manifest.format() == BackupDirectory.BINARY_KEYS_FORMAT) {
+            requireBinaryKeySupport();
+        }
         JsonNode previousRun = loadPreviousRun();
         // Limit the id to 53 bits, so that it survives JSON parsers that use doubles.
         long id = previousRun.path("id").asLong(new SecureRandom().nextLong(1L << 53));

@@ -18,6 +18,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     private JsonNode page = ValueFormatter.NODES.arrayNode();
     private long count;
     private boolean isQueueDeleted;
+    private boolean hasBinaryKeys;
 
     /** Creates an iterator. {@code advice} is appended to error messages, to tell the operator what to do. */
     public MessagePageIterator(Invocation call, String vhost, String name, String advice) {
@@ -89,6 +90,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         JsonNode result = page;
         page = ValueFormatter.NODES.arrayNode();
         count += result.size();
+        hasBinaryKeys |= result.values().stream().anyMatch(message -> message.has("key_base64"));
         queue.reportProgress(count);
         return result;
     }
@@ -96,6 +98,11 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     /** Whether iteration ended because the queue was deleted. */
     public boolean isQueueDeleted() {
         return isQueueDeleted;
+    }
+
+    /** Whether a message read so far has a routing key that is not UTF-8. */
+    public boolean hasBinaryKeys() {
+        return hasBinaryKeys;
     }
 
     /** Returns the number of messages read so far. */

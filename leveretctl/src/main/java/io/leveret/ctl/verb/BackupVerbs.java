@@ -87,6 +87,7 @@ final class BackupVerbs {
         // message is missed as it moves. Restore them last, so that due messages queue up behind the older ones.
         List<JsonNode> delayQueues = delayQueues(definitions);
         int delayQueueCount = 0;
+        boolean hasBinaryKeys = false;
         for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
@@ -101,12 +102,13 @@ final class BackupVerbs {
                     continue;
                 }
                 saved.add(new SavedQueue(vhost, name, file, pages.count()));
+                hasBinaryKeys |= pages.hasBinaryKeys();
                 delayQueueCount += delayQueues.contains(queue) ? 1 : 0;
                 call.printInfo("Saved " + pages.count() + " messages of " + pages);
             }
         }
         Collections.rotate(saved, -delayQueueCount);
-        Manifest manifest = dir.finish(saved);
+        Manifest manifest = dir.finish(saved, hasBinaryKeys);
         call.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 

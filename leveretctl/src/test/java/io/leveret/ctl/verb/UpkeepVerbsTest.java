@@ -119,6 +119,16 @@ class UpkeepVerbsTest extends CtlTest {
     }
 
     @Test
+    void binaryKeysAreNotRestoredIntoAnOlderCluster() {
+        answers.put(READ, "200 {\"messages\":[{\"key\":\"??\",\"key_base64\":\"tqk=\"}]}");
+        answers.put("GET /feature-flags", "200 []");
+        assertThat(run("backup", directory.toString()).status()).isZero();
+
+        assertThat(restore().err()).contains("need the feature flag binary_routing_keys");
+        assertThat(requests).last().isEqualTo("GET /feature-flags");
+    }
+
+    @Test
     void onlyTheOwnerMayReadABackup() throws IOException {
         backup();
         assertThat(Files.getPosixFilePermissions(directory.resolve(BackupDirectory.DEFINITIONS)))
@@ -132,7 +142,7 @@ class UpkeepVerbsTest extends CtlTest {
             BackupDirectory backup = new BackupDirectory(zip.getPath("monday"));
             backup.create();
             backup.write(BackupDirectory.DEFINITIONS, List.of(Map.of()).iterator());
-            backup.finish(List.of());
+            backup.finish(List.of(), false);
             assertThat(new BackupDirectory(zip.getPath("monday")).verify().queues())
                     .isEmpty();
         }

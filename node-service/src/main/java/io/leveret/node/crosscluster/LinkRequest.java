@@ -27,8 +27,10 @@ sealed interface LinkRequest {
     /**
      * A {@link Poll} that also requests the changed definitions, and the queues deleted after {@code sinceIndex} in the
      * active cluster's metadata log. Only for peers whose {@link VhostSiteInfo} has a history.
+     *
+     * @param acceptsBinaryKeys whether the requester can store routing keys that are not UTF-8; only if the peer offers them
      */
-    record PollChanges(Poll poll, long sinceIndex) implements LinkRequest {}
+    record PollChanges(Poll poll, long sinceIndex, boolean acceptsBinaryKeys) implements LinkRequest {}
 
     /**
      * Stores a marker in the active cluster's metadata, and bumps the vhost's revision. If the marker is later missing,
@@ -52,7 +54,7 @@ sealed interface LinkRequest {
             out.putByte(3);
             writePoll(out, poll);
         } else if (this instanceof PollChanges changes) {
-            out.putByte(16);
+            out.putByte(changes.acceptsBinaryKeys() ? 18 : 16);
             writePoll(out, changes.poll());
             out.putVarint(changes.sinceIndex());
         } else if (this instanceof Mark mark) {
@@ -86,7 +88,7 @@ sealed interface LinkRequest {
             case 4 -> new Yield(in.getList(RecordReader::getText));
             case 5 -> new HandOver(in.getVarint(), in.getVarint());
             case 6 -> new Resume(in.getVarint());
-            case 16 -> new PollChanges(readPoll(in), in.getVarint());
+            case 16, 18 -> new PollChanges(readPoll(in), in.getVarint(), type == 18);
             case 17 -> new Mark(in.getShortText());
             default -> throw CodecException.unknown("a replication request of type", type);
         };

@@ -1,10 +1,12 @@
 package io.leveret.node.crosscluster;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import java.util.HashMap;
@@ -27,12 +29,14 @@ record LinkResponse(
      * Changes since the last poll: a patch to the definitions, and the deleted or lost queues (null if unknown).
      *
      * @param offersRequeues whether a pull may ask for delivery counts and due times
+     * @param offersBinaryKeys whether a poll may ask for messages whose routing key is not UTF-8
      */
     record Changes(
             @Nullable SnapshotPatch patch,
             @Nullable List<QueueTombstones.Tombstone> tombstones,
-            boolean offersRequeues) {
-        static final Changes UNKNOWN = new Changes(null, null, false);
+            boolean offersRequeues,
+            boolean offersBinaryKeys) {
+        static final Changes UNKNOWN = new Changes(null, null, false, false);
 
         private void write(RecordWriter out) {
             out.putFlag(patch != null);
@@ -46,8 +50,11 @@ record LinkResponse(
                     writer.putVarint(tombstone.deletedEpoch());
                 });
             }
-            if (offersRequeues) {
-                out.putFlag(true); // release 1.1.0 ignores it
+            if (offersRequeues || offersBinaryKeys) {
+                out.putFlag(offersRequeues); // release 1.1.0 ignores it
+            }
+            if (offersBinaryKeys) {
+                out.putFlag(true); // release 1.2.0 ignores it
             }
         }
 
@@ -58,8 +65,29 @@ record LinkResponse(
                             ? in.getList(
                                     reader -> new QueueTombstones.Tombstone(reader.getShortText(), reader.getVarint()))
                             : null,
+                    in.remaining() > 0 && in.getFlag(),
                     in.remaining() > 0 && in.getFlag());
         }
+    }
+
+    /** Refuses each batch with a routing key that is not UTF-8, which a cluster of release 1.2.0 would corrupt. */
+    LinkResponse withoutBinaryKeys() {
+        QueueCopyResponse refusal = new QueueCopyResponse.Refused("it has a routing key that is not UTF-8, for which"
+                + " the passive cluster needs the feature flag " + Feature.BINARY_ROUTING_KEYS.flag());
+        return new LinkResponse(
+                site,
+                definitions,
+                responses.stream()
+                        .map(response -> hasBinaryKey(response) ? refusal : response)
+                        .toList(),
+                changes);
+    }
+
+    private static boolean hasBinaryKey(QueueCopyResponse response) {
+        return response instanceof QueueCopyResponse.Batch batch
+                && batch.fragments().stream()
+                        .anyMatch(fragment ->
+                                LosslessUtf8.isBinary(fragment.copy().message().routingKey()));
     }
 
     static byte[] encodeRefusal(String reason) {

@@ -73,9 +73,10 @@ public final class LinkServer implements AutoCloseable {
             return CompletableFuture.failedFuture(new LinkException(
                     "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
-            return handlePoll(image, vhost, poll, null);
+            return handlePoll(image, vhost, poll, null).thenApply(LinkResponse::withoutBinaryKeys);
         } else if (request instanceof LinkRequest.PollChanges changes) {
-            return handlePoll(image, vhost, changes.poll(), changes.sinceIndex());
+            return handlePoll(image, vhost, changes.poll(), changes.sinceIndex())
+                    .thenApply(response -> changes.acceptsBinaryKeys() ? response : response.withoutBinaryKeys());
         } else if (request instanceof LinkRequest.Hello) {
             return CompletableFuture.completedFuture(new LinkResponse(localSite(image, vhost), null, List.of()));
         }
@@ -104,7 +105,8 @@ public final class LinkServer implements AutoCloseable {
         LinkResponse.Changes changes = new LinkResponse.Changes(
                 isUnchanged || previous == null ? null : SnapshotPatch.between(previous, current),
                 sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()),
-                new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY));
+                new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY),
+                new FeatureFlags(image).isEnabled(Feature.BINARY_ROUTING_KEYS));
         return services.leaders()
                 .dispatch(image, vhost, poll.requests(), poll.acceptsMessages())
                 .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));

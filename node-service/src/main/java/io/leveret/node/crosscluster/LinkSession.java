@@ -42,6 +42,9 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     /** Whether all nodes of both clusters can copy delivery counts and due times. */
     private boolean copiesRequeues;
 
+    /** Whether all nodes of both clusters can store routing keys that are not UTF-8. */
+    private boolean copiesBinaryKeys;
+
     /** The active cluster's metadata index when a rollback marker was last stored, and when ids were last compared. */
     private long markedIndex;
 
@@ -228,12 +231,16 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         LinkRequest.Poll poll =
                 new LinkRequest.Poll(definitions.digest(), alarm == null, withRequeuesIfSupported(requests));
         LinkResponse response = active.send(
-                remoteSite.history() == null ? poll : new LinkRequest.PollChanges(poll, deletions.receivedIndex()));
+                remoteSite.history() == null
+                        ? poll
+                        : new LinkRequest.PollChanges(poll, deletions.receivedIndex(), copiesBinaryKeys));
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
         copiesRequeues =
                 response.changes().offersRequeues() && new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY);
+        copiesBinaryKeys =
+                response.changes().offersBinaryKeys() && new FeatureFlags(image).isEnabled(Feature.BINARY_ROUTING_KEYS);
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }

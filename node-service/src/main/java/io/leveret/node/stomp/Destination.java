@@ -1,6 +1,6 @@
 package io.leveret.node.stomp;
 
-import java.nio.charset.StandardCharsets;
+import io.leveret.model.LosslessUtf8;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -108,7 +108,7 @@ record Destination(Kind kind, String exchange, String key) {
 
     private static String escape(String name) {
         StringBuilder escaped = new StringBuilder(name.length());
-        for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
+        for (byte b : LosslessUtf8.encode(name)) {
             if (b < ' ' || b == '/' || b == '%') {
                 escaped.append('%').append(HEX.toHexDigits(b));
             } else {

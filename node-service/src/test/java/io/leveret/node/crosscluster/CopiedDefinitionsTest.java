@@ -160,7 +160,7 @@ class CopiedDefinitionsTest extends TwoClusters {
     }
 
     private static LinkRequest poll(long digest) {
-        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0);
+        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0, false);
     }
 
     @Test

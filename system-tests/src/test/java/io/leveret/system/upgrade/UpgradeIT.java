@@ -41,7 +41,7 @@ class UpgradeIT {
     private static final String QUORUM = "quorum.1";
 
     private static final List<String> FLAGS_AFTER_1_2 =
-            List.of("atomic_deletion", "pending_dead_letters", "transactional_retry");
+            List.of("atomic_deletion", "binary_routing_keys", "pending_dead_letters", "transactional_retry");
     private static final List<String> FLAGS_AFTER_1_1 = concat(
             FLAGS_AFTER_1_2,
             "publish_linger",

@@ -94,14 +94,14 @@ public sealed interface BasicMethod extends Method {
 
         static Publish read(MethodReader in) {
             in.shortInt();
-            return new Publish(in.cachedShortString(), in.cachedShortString(), in.bit(), in.bit());
+            return new Publish(in.cachedShortString(), in.messageKey(), in.bit(), in.bit());
         }
 
         @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
             FieldWriter.writeShortString(out, exchange);
-            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeMessageKey(out, routingKey);
             FieldWriter.writeBits(out, isMandatory, isImmediate);
         }
     }
@@ -109,7 +109,7 @@ public sealed interface BasicMethod extends Method {
     /** Sent by the server to return an unroutable message to its publisher. The content frames follow. */
     record Return(int replyCode, String replyText, String exchange, String routingKey) implements BasicMethod {
         static Return read(MethodReader in) {
-            return new Return(in.shortInt(), in.shortString(), in.shortString(), in.shortString());
+            return new Return(in.shortInt(), in.shortString(), in.shortString(), in.messageKey());
         }
 
         @Override
@@ -117,7 +117,7 @@ public sealed interface BasicMethod extends Method {
             out.writeShort(replyCode);
             FieldWriter.writeShortString(out, replyText);
             FieldWriter.writeShortString(out, exchange);
-            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeMessageKey(out, routingKey);
         }
     }
 
@@ -125,7 +125,7 @@ public sealed interface BasicMethod extends Method {
     record Deliver(String consumerTag, long deliveryTag, boolean isRedelivered, String exchange, String routingKey)
             implements BasicMethod {
         static Deliver read(MethodReader in) {
-            return new Deliver(in.shortString(), in.longLong(), in.bit(), in.shortString(), in.shortString());
+            return new Deliver(in.shortString(), in.longLong(), in.bit(), in.shortString(), in.messageKey());
         }
 
         @Override
@@ -134,7 +134,7 @@ public sealed interface BasicMethod extends Method {
             out.writeLong(deliveryTag);
             FieldWriter.writeBits(out, isRedelivered);
             FieldWriter.writeShortString(out, exchange);
-            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeMessageKey(out, routingKey);
         }
     }
 
@@ -157,7 +157,7 @@ public sealed interface BasicMethod extends Method {
     record GetOk(long deliveryTag, boolean isRedelivered, String exchange, String routingKey, int messageCount)
             implements BasicMethod {
         static GetOk read(MethodReader in) {
-            return new GetOk(in.longLong(), in.bit(), in.shortString(), in.shortString(), in.longInt());
+            return new GetOk(in.longLong(), in.bit(), in.shortString(), in.messageKey(), in.longInt());
         }
 
         @Override
@@ -165,7 +165,7 @@ public sealed interface BasicMethod extends Method {
             out.writeLong(deliveryTag);
             FieldWriter.writeBits(out, isRedelivered);
             FieldWriter.writeShortString(out, exchange);
-            FieldWriter.writeShortString(out, routingKey);
+            FieldWriter.writeMessageKey(out, routingKey);
             out.writeInt(messageCount);
         }
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.wire;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.node.broker.message.Message;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -35,7 +36,7 @@ public final class DeliverTemplate {
 
     private ByteBuffer encode() {
         byte[] exchangeBytes = exchange.getBytes(StandardCharsets.UTF_8);
-        byte[] keyBytes = routingKey.getBytes(StandardCharsets.UTF_8);
+        byte[] keyBytes = LosslessUtf8.encode(routingKey);
         int size = Integer.BYTES
                 + 1
                 + consumerTag.length

@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.wire;
 
+import io.leveret.model.LosslessUtf8;
+import io.leveret.model.ShortString;
 import io.leveret.node.broker.message.FieldTableCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -20,6 +22,12 @@ final class FieldWriter {
             throw new IllegalArgumentException("short string is too long: " + length + " bytes");
         }
         out.setByte(lengthIndex, length);
+    }
+
+    /** Writes the routing key of a message, which need not be UTF-8. */
+    static void writeMessageKey(ByteBuf out, String key) {
+        byte[] bytes = LosslessUtf8.encode(ShortString.checked("routing key", key));
+        out.writeByte(bytes.length).writeBytes(bytes);
     }
 
     static void writeLongString(ByteBuf out, byte[] bytes) {

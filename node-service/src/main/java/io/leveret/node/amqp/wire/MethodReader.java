@@ -1,10 +1,9 @@
 package io.leveret.node.amqp.wire;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.node.broker.message.FieldTableCodec;
 import io.leveret.node.broker.message.FieldTableException;
 import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -82,17 +81,21 @@ final class MethodReader {
     }
 
     String shortString() {
-        int length = octet();
-        return shortString(length, false);
+        return requireUtf8(readShortString(false));
     }
 
-    /** Reads a short string that is likely to be repeated: an exchange name or a routing key of a publish. */
+    /** Reads a short string that is likely to be repeated, such as the exchange name of a publish. */
     String cachedShortString() {
-        int length = octet();
-        return shortString(length, true);
+        return requireUtf8(readShortString(true));
     }
 
-    private String shortString(int length, boolean useCache) {
+    /** Reads the routing key of a message. As in RabbitMQ, it may have any bytes, unlike the key of a binding. */
+    String messageKey() {
+        return readShortString(true);
+    }
+
+    private String readShortString(boolean useCache) {
+        int length = octet();
         if (length == 0) {
             return "";
         }
@@ -104,22 +107,18 @@ final class MethodReader {
             combinedBits |= scratch[i];
         }
         if (combinedBits < 0) {
-            return decodeUtf8(length);
+            return LosslessUtf8.decode(scratch, 0, length);
         }
         return useCache
                 ? cache.decodeAscii(scratch, length, hash)
                 : new String(scratch, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    private String decodeUtf8(int length) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(scratch, 0, length))
-                    .toString();
-        } catch (CharacterCodingException e) {
+    private static String requireUtf8(String text) {
+        if (LosslessUtf8.isBinary(text)) {
             throw AmqpException.connection(ReplyCode.FRAME_ERROR, "Malformed UTF-8 in shortstr");
         }
+        return text;
     }
 
     private ByteBuf requireReadable(int bytes) {

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.browse;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.view.DeadLetterView;
@@ -49,12 +50,9 @@ public final class DeadLetterExplainer {
         } else if (reason.equals("rejected") && count > 1) {
             attempts = count;
         }
-        List<String> keys = entry.get("routing-keys") instanceof List<?> list
-                ? list.stream()
-                        .filter(String.class::isInstance)
-                        .map(String.class::cast)
-                        .toList()
-                : List.of();
+        List<String> keys = DeadLetterConverter.routingKeysOf(entry).stream()
+                .map(LosslessUtf8::toDisplayString)
+                .toList();
         return new DeadLetterView(
                 reason,
                 String.valueOf(entry.get("queue")),

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.browse;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.view.DeadLetterView;
@@ -38,7 +39,7 @@ public final class MessageMatcher {
         }
         String key = filter.routingKey();
         if (key != null) {
-            conditions.add(message -> key.equals(message.routingKey())
+            conditions.add(message -> key.equals(LosslessUtf8.toDisplayString(message.routingKey()))
                     || hasDeath(message, death -> death.routingKeys().contains(key)));
         }
         String reason = filter.reason();
@@ -103,7 +104,7 @@ public final class MessageMatcher {
 
     private static Predicate<Message> hasText(String text) {
         BytePattern pattern = new BytePattern(text);
-        Predicate<String> hasPattern = value -> pattern.occursIn(value.getBytes(StandardCharsets.UTF_8));
+        Predicate<String> hasPattern = value -> pattern.occursIn(LosslessUtf8.encode(value));
         // Strings are stored as they are searched for, so most properties need no decoding.
         boolean mayBeEncoded = text.matches("[-+.0-9E]+") || "true false NaN -Infinity".contains(text);
         return message -> pattern.occursIn(message.body())

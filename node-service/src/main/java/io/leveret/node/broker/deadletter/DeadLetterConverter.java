@@ -1,5 +1,6 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.QueueDefinition;
@@ -50,12 +51,12 @@ public final class DeadLetterConverter {
         if (death == null || !(death.get("queue") instanceof String queue) || queue.equals(currentQueue.value())) {
             return null;
         }
-        Object key = death.get("routing-keys") instanceof List<?> keys && !keys.isEmpty() ? keys.get(0) : null;
+        List<String> keys = routingKeysOf(death);
         return new RequeueTarget(
                 queue,
                 new Message(
                         nameOrDefault(death.get("exchange"), ""),
-                        nameOrDefault(key, queue),
+                        keys.isEmpty() ? queue : nameOrDefault(keys.get(0), queue),
                         deadLetter.header(),
                         deadLetter.body(),
                         deadLetter.isPersistent()));
@@ -78,6 +79,16 @@ public final class DeadLetterConverter {
             }
         }
         return own;
+    }
+
+    /** Returns the routing keys of an {@code x-death} entry, including those that are not UTF-8. */
+    public static List<String> routingKeysOf(Map<?, ?> death) {
+        List<?> keys = death.get("routing-keys") instanceof List<?> list ? list : List.of();
+        return keys.stream()
+                .map(key -> key instanceof byte[] bytes ? LosslessUtf8.decode(bytes) : key)
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .toList();
     }
 
     private static List<?> deathEntries(Message deadLetter) {

@@ -91,7 +91,9 @@ final class DeathHeaders {
         Map<String, @Nullable Object> headers = decodeOrDrop(props, builder);
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
         String reason = reasonName(cause);
-        List<String> keys = CcHeaders.visibleKeys(message.routingKey(), headers);
+        List<String> keys = headers.containsKey(CcHeaders.CC)
+                ? CcHeaders.visibleKeys(message.routingKey(), props)
+                : List.of(message.routingKey());
         List<Death> deaths = parseDeaths(props, headers);
         Map<String, @Nullable Object> entry =
                 newEntry(message, queue.value(), reason, keys, props.expiration(), nowMillis);

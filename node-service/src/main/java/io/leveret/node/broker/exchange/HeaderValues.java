@@ -1,8 +1,8 @@
 package io.leveret.node.broker.exchange;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leveret.model.LosslessUtf8;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Date;
@@ -51,7 +51,7 @@ final class HeaderValues {
 
     /** Returns the bytes to hash. The encoding must never change, or messages would be routed to different queues. */
     static byte[] toBytes(@Nullable Object value) {
-        return value instanceof byte[] bytes ? bytes : format(value).getBytes(UTF_8);
+        return value instanceof byte[] bytes ? bytes : LosslessUtf8.encode(format(value));
     }
 
     private static String format(@Nullable Object value) {

@@ -47,29 +47,18 @@ public final class CcHeaders {
     }
 
     /** Returns the routing key, followed by the keys in CC and BCC. Entries that are not strings are ignored. */
-    public static List<String> routingKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
-        if (!headers.containsKey(CC) && !headers.containsKey(BCC)) {
-            return List.of(routingKey);
-        }
-        List<String> keys = visibleKeys(routingKey, headers);
-        addStrings(headers.get(BCC), keys);
+    public static List<String> routingKeys(String routingKey, MessageProperties props) {
+
+        List<String> keys = visibleKeys(routingKey, props);
+        props.headerElements(BCC).forEach(element -> element.asLongString().ifPresent(keys::add));
         return keys;
     }
 
     /** Returns the routing key, followed by the keys in CC. */
-    public static List<String> visibleKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
+    public static List<String> visibleKeys(String routingKey, MessageProperties props) {
         List<String> keys = new ArrayList<>(List.of(routingKey));
-        addStrings(headers.get(CC), keys);
+        props.headerElements(CC).forEach(element -> element.asLongString().ifPresent(keys::add));
         return keys;
-    }
-
-    private static void addStrings(@Nullable Object value, List<String> keys) {
-        if (value instanceof List<?> list) {
-            list.stream()
-                    .filter(String.class::isInstance)
-                    .map(String.class::cast)
-                    .forEach(keys::add);
-        }
     }
 
     /** Removes BCC from properties that leave the broker. Queues retain it for dead-lettering. */

@@ -1,6 +1,8 @@
 package io.leveret.node.broker.message;
 
+import io.leveret.model.LosslessUtf8;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -8,7 +10,7 @@ import java.util.Set;
  * bytes (several tags decode to one Java type). An immutable view of an array that must not be modified.
  */
 public final class EncodedValue {
-    /** The size of a table's type tag and length. */
+    /** The size of the type tag and length of a table or long string. */
     private static final int PREFIX_BYTES = 5;
 
     private final byte[] bytes;
@@ -33,6 +35,13 @@ public final class EncodedValue {
                 FieldTableCodec.splice(bytes, offset + PREFIX_BYTES, length - PREFIX_BYTES, Set.of(), fields));
         byte[] encoded = sink.toBytes();
         return new EncodedValue(encoded, 0, encoded.length);
+    }
+
+    /** Decodes a long string with {@link LosslessUtf8}. Returns empty for other types, including binary. */
+    Optional<String> asLongString() {
+        return bytes[offset] == 'S'
+                ? Optional.of(LosslessUtf8.decode(bytes, offset + PREFIX_BYTES, length - PREFIX_BYTES))
+                : Optional.empty();
     }
 
     void writeTo(ByteSink out) {

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.message;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.ShortString;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -341,7 +342,7 @@ public final class FieldTableCodec {
             out.writeByte('V');
         } else if (value instanceof String text) {
             out.writeByte('S');
-            out.writeLongString(text.getBytes(StandardCharsets.UTF_8));
+            out.writeLongString(LosslessUtf8.encode(text));
         } else if (value instanceof byte[] bytes) {
             out.writeByte('x');
             out.writeLongString(bytes);

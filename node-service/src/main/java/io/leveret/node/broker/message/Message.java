@@ -85,6 +85,7 @@ public final class Message {
         return exchange;
     }
 
+    /** Returns the routing key, which may stand for any bytes. Encode it with {@code LosslessUtf8}. */
     public String routingKey() {
         return routingKey;
     }

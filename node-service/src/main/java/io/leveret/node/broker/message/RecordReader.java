@@ -1,7 +1,7 @@
 package io.leveret.node.broker.message;
 
+import io.leveret.model.LosslessUtf8;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -252,7 +252,7 @@ public final class RecordReader {
 
     private String readUtf8(int count) {
         int start = skip(count);
-        return count == 0 ? "" : new String(bytes, start, count, StandardCharsets.UTF_8);
+        return count == 0 ? "" : LosslessUtf8.decode(bytes, start, count);
     }
 
     /** See {@link RecordWriter#putOptionalText}. */

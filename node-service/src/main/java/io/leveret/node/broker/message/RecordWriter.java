@@ -1,7 +1,7 @@
 package io.leveret.node.broker.message;
 
+import io.leveret.model.LosslessUtf8;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.BiConsumer;
@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growable buffer that encodes the primitives of the record formats: big-endian numbers and UTF-8 strings.
+ * A growable buffer that encodes the primitives of the record formats: big-endian numbers and {@link LosslessUtf8}.
  * {@link #reset()} keeps the array. With a sink it emits chunks, so the output may exceed memory. Not thread-safe.
  */
 public final class RecordWriter {
@@ -154,12 +154,12 @@ public final class RecordWriter {
     }
 
     public void putText(String value) {
-        putBytes(value.getBytes(StandardCharsets.UTF_8));
+        putBytes(LosslessUtf8.encode(value));
     }
 
     /** Writes a string of at most 255 bytes, prefixed by a one-byte length. */
     public void putShortText(String value) {
-        byte[] text = value.getBytes(StandardCharsets.UTF_8);
+        byte[] text = LosslessUtf8.encode(value);
         putByte(text.length);
         putRaw(text, 0, text.length);
     }

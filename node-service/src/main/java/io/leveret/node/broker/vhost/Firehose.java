@@ -72,7 +72,7 @@ public final class Firehose {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
         MessageProperties properties = MessageProperties.of(CcHeaders.withoutBcc(message));
-        headers.put("routing_keys", CcHeaders.routingKeys(message.routingKey(), properties.headers()));
+        headers.put("routing_keys", CcHeaders.routingKeys(message.routingKey(), properties));
         headers.put("properties", properties.fields());
         headers.put("node", node);
         headers.put("vhost", vhost.value());

@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import static java.util.Objects.requireNonNull;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.Definitions;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * transaction does. Only one thread may admit messages, and no method blocks.
  */
 public final class PublishPath {
+    private static final String BINARY_KEYS_FLAG = "binary_routing_keys";
+
     private final PublishSource source;
     private final VhostName vhost;
     private final Router router;
@@ -85,7 +88,8 @@ public final class PublishPath {
     public RoutedMessage admit(Message message, QueueHandle queue) {
         endBatch();
         checkSize(message);
-        routingImage(); // throws if the definitions are stale, since another node may have replaced the queue
+        // Throws if the definitions are stale, since another node may have replaced the queue.
+        checkKeyEncoding(message, routingImage());
         checkPermissions("", queue.name().value());
         checkProperties(message);
         return new RoutedMessage(message, List.of(queue));
@@ -99,6 +103,7 @@ public final class PublishPath {
      */
     public RoutedMessage admitInBatch(Message message, boolean skipPropertyChecks) {
         DefinitionsImage image = routingImage();
+        checkKeyEncoding(message, image);
         checkPermissions(message.exchange(), message.routingKey());
         RoutedMessage routed = router.route(message, image, source.has(Rule.INTERNAL_EXCHANGES));
         if (!skipPropertyChecks) {
@@ -152,6 +157,16 @@ public final class PublishPath {
                 allowedExchange = exchange;
             }
             allowedKeys.check(routingKey);
+        }
+    }
+
+    private void checkKeyEncoding(Message message, DefinitionsImage image) {
+        // A dead letter was accepted earlier, and must not be dropped because this node's flags are out of date.
+        if (LosslessUtf8.isBinary(message.routingKey())
+                && source != PublishSource.DEAD_LETTER
+                && !image.internal().featureFlags().contains(BINARY_KEYS_FLAG)) {
+            throwIfInvalid("a routing key that is not UTF-8 needs the feature flag " + BINARY_KEYS_FLAG
+                    + ". Upgrade all nodes");
         }
     }
 

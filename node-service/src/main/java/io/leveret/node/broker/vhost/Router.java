@@ -114,7 +114,7 @@ final class Router {
         CcHeaders.validate(headers).ifPresent(error -> {
             throw new BrokerException(Kind.PRECONDITION_FAILED, error);
         });
-        List<String> keys = CcHeaders.routingKeys(message.routingKey(), headers);
+        List<String> keys = CcHeaders.routingKeys(message.routingKey(), props);
         List<QueueName> queues = entry == null
                 ? new LinkedHashSet<>(keys)
                         .stream()

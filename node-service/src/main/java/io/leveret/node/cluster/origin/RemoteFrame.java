@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -219,7 +220,7 @@ final class RemoteFrame {
     private static ByteBuffer putMessageHead(ByteBuffer out, Message message, boolean isFlagged) {
         out.put((byte) ((message.isPersistent() ? IS_PERSISTENT : 0) | (isFlagged ? IS_FLAGGED : 0)));
         writeString(out, message.exchange().getBytes(StandardCharsets.UTF_8));
-        writeString(out, message.routingKey().getBytes(StandardCharsets.UTF_8));
+        writeString(out, LosslessUtf8.encode(message.routingKey()));
         return out.putInt(message.header().length);
     }
 
@@ -246,7 +247,7 @@ final class RemoteFrame {
     }
 
     static String readString(ByteBuffer in) {
-        return new String(readBytes(in, in.getShort() & 0xffff), StandardCharsets.UTF_8);
+        return LosslessUtf8.decode(readBytes(in, in.getShort() & 0xffff));
     }
 
     private static byte[] readBytes(ByteBuffer in, int length) {

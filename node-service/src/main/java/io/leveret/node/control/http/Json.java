@@ -1,12 +1,9 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.LosslessUtf8;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,14 +98,7 @@ public final class Json {
 
     /** Formats a binary field table value as RabbitMQ does. */
     public static String formatBinary(byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return "Not UTF-8, base64 is: " + Base64.getEncoder().encodeToString(bytes);
-        }
+        return LosslessUtf8.toDisplayString(LosslessUtf8.decode(bytes));
     }
 
     private static final class ByteArraySerializer extends ValueSerializer<byte[]> {

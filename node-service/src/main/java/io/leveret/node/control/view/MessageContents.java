@@ -1,5 +1,6 @@
 package io.leveret.node.control.view;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.view.TailedMessage;
 import io.leveret.node.broker.message.Message;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ public final class MessageContents {
                 .isError();
         return new TailedMessage.Content(
                 message.exchange(),
-                message.routingKey(),
+                LosslessUtf8.toDisplayString(message.routingKey()),
                 JsonProperties.toMap(message.header()),
                 isText ? text.flip().toString() : Base64.getEncoder().encodeToString(body),
                 isText ? "string" : "base64",

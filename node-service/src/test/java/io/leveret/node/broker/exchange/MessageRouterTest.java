@@ -3,6 +3,7 @@ package io.leveret.node.broker.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
@@ -397,11 +398,11 @@ class MessageRouterTest {
     @Test
     void everyRoutingKeyOfAMessageCounts() {
         declare("d", "direct", null, toQueue("d", "a", "1"), toQueue("d", "b", "2"));
-        List<String> keys = CcHeaders.routingKeys("1", Map.of("CC", List.of("2", 5), "BCC", List.of("3")));
+        List<String> keys = keysWith(Map.of("CC", List.of("2", 5), "BCC", List.of("3")));
         assertThat(keys).containsExactly("1", "2", "3");
         assertThat(queues("d", keys.toArray(String[]::new))).containsExactlyInAnyOrder("a", "b");
-        assertThat(CcHeaders.routingKeys("1", Map.of("other", 1))).containsExactly("1");
-        assertThat(CcHeaders.routingKeys("1", Map.of("BCC", List.of("2")))).containsExactly("1", "2");
+        assertThat(keysWith(Map.of("other", 1))).containsExactly("1");
+        assertThat(keysWith(Map.of("BCC", List.of("2")))).containsExactly("1", "2");
     }
 
     @Test
@@ -422,5 +423,20 @@ class MessageRouterTest {
         assertThat(route("d", Map.of(), "other").dependency()).isEqualTo(RouteDependency.KEYS);
         assertThat(Exchange.isKnownType("direct")).isTrue();
         assertThat(Exchange.isKnownType("x-random")).isFalse();
+    }
+
+    @Test
+    void ccKeysNeedNotBeUtf8ButMustBeLongStrings() {
+        byte[] gbk = {(byte) 0xb6, (byte) 0xa9};
+        String key = LosslessUtf8.decode(gbk);
+
+        assertThat(keysWith(Map.of("CC", List.of(key, gbk)))).containsExactly("1", key);
+    }
+
+    private static List<String> keysWith(Map<String, Object> headers) {
+        return CcHeaders.routingKeys(
+                "1",
+                MessageProperties.of(
+                        MessageProperties.builder().headers(headers).toBytes()));
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.auth.http;
 
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -240,7 +241,7 @@ public final class HttpBackend implements AuthBackend {
         }
 
         Form add(String name, String value) {
-            return add(name, value.getBytes(StandardCharsets.UTF_8));
+            return add(name, LosslessUtf8.encode(value));
         }
 
         /** Adds a binary value. A password need not be valid UTF-8, so Latin-1 is used to preserve every byte. */

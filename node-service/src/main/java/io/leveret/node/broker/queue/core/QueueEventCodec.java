@@ -27,7 +27,7 @@ import io.leveret.node.broker.queue.core.QueueEvent.Settled;
  * origin    = node boot channel number floor (varints)
  * key       = digest(16) expiresAtMillis windowSize (varints)
  * time      = millis oldestEpoch oldestIndex (varints)
- * exchange, routingKey = length(1) UTF-8
+ * exchange, routingKey = length(1) bytes
  * type 2    = Settled: reason(1) runs
  * type 3    = Purged: runs
  * type 4    = Requeued: runs count(varint)

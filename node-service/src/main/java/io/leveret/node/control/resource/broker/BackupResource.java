@@ -202,6 +202,9 @@ public final class BackupResource {
             return List.of();
         }
         requireUnblockedPath(queue.queue());
+        if (messages.stream().anyMatch(message -> message.binaryKey() != null)) {
+            resources.requireFeature(Feature.BINARY_ROUTING_KEYS);
+        }
         if (messages.stream().allMatch(message -> message.part() == null)) {
             return messages.stream()
                     .map(message -> message.toSavedMessage(message.decodeBody()))

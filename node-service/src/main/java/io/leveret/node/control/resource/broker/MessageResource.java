@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.Causes;
 import io.leveret.model.ExchangeName;
+import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
@@ -242,7 +243,7 @@ public final class MessageResource {
                 fetched.payloadBytes(),
                 fetched.isRedelivered(),
                 fetched.exchange(),
-                fetched.routingKey(),
+                LosslessUtf8.toDisplayString(fetched.routingKey()),
                 fetched.remaining(),
                 properties.isEmpty() ? List.of() : properties,
                 isText ? text : Base64.getEncoder().encodeToString(payload),
