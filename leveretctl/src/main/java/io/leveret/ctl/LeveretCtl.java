@@ -7,6 +7,7 @@ import io.leveret.ctl.client.NamesToEscape;
 import io.leveret.ctl.client.NodeAddress;
 import io.leveret.ctl.client.NodeUnreachableException;
 import io.leveret.ctl.client.UsageException;
+import io.leveret.ctl.command.ArgumentEncoding;
 import io.leveret.ctl.command.CommandLineParser;
 import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Help;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The rabbitmqctl-compatible CLI for a Leveret cluster. Sends its requests to the control API of one node. */
 public final class LeveretCtl {
@@ -68,9 +70,9 @@ public final class LeveretCtl {
                     .forEach(out::println);
             return 0;
         }
-        if (Arrays.stream(args).anyMatch(arg -> arg.contains("\uFFFD")) && !isUtf8Locale()) {
-            err.println(
-                    "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
+        Optional<String> encodingError = ArgumentEncoding.validate(args);
+        if (encodingError.isPresent()) {
+            err.println("Error: " + encodingError.get());
             return CtlException.USAGE;
         }
         if (args.length == 1 && args[0].matches("--(help|version)")) {
@@ -118,11 +120,6 @@ public final class LeveretCtl {
 
     private void printError(String text) {
         err.println(ControlCharacters.escapeOutput(text, namesToEscape.all()));
-    }
-
-    /** Whether the locale is UTF-8, in which U+FFFD in an argument may be intended rather than a decoding error. */
-    private static boolean isUtf8Locale() {
-        return "UTF-8".equalsIgnoreCase(System.getProperty("native.encoding"));
     }
 
     /** Warns about options that have no effect, except in quiet mode, where scripts may also parse stderr. */

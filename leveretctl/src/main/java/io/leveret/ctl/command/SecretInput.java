@@ -2,6 +2,7 @@ package io.leveret.ctl.command;
 
 import io.leveret.ctl.client.CtlException;
 import io.leveret.model.Causes;
+import io.leveret.model.UndecodedText;
 import io.leveret.model.control.Credentials;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -24,7 +25,7 @@ public final class SecretInput {
             if (password == null) {
                 throw emptyInputError();
             }
-            return new String(password);
+            return requireDecoded(new String(password));
         }
         // Java has no console when the output goes to a pipe, although the input may still be a terminal.
         if (!stty("-echo")) {
@@ -67,7 +68,15 @@ public final class SecretInput {
         } catch (IOException e) {
             throw CtlException.error(CtlException.SOFTWARE, Causes.cannotRead("standard input", e));
         }
-        return line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", "");
+        return requireDecoded(line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", ""));
+    }
+
+    /** Returns a secret from standard input, or throws if it has lost bytes in decoding. */
+    public static String requireDecoded(String secret) {
+        if (UndecodedText.isIn(secret)) {
+            throw CtlException.error(CtlException.USAGE, UndecodedText.errorMessage("Standard input"));
+        }
+        return secret;
     }
 
     private static CtlException emptyInputError() {

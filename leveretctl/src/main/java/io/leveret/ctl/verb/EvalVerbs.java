@@ -15,6 +15,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.TextFile;
+import io.leveret.model.UndecodedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -82,7 +83,11 @@ final class EvalVerbs {
             if (bytes.length > MAX_EXPRESSION_BYTES) {
                 throw UsageException.badArgument("the expression is longer than 64 KiB");
             }
-            return TextFile.decode(bytes);
+            String text = TextFile.decode(bytes);
+            if (UndecodedText.isIn(text)) {
+                throw UsageException.badArgument(UndecodedText.errorMessage("the expression"));
+            }
+            return text;
         } catch (IOException e) {
             throw UsageException.badArgument("cannot read the expression: " + Causes.describe(e));
         }

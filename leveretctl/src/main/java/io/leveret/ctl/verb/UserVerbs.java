@@ -8,6 +8,7 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.SecretInput;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -102,7 +103,7 @@ final class UserVerbs {
         call.printInfo("Password: ");
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-            return line == null ? "" : line;
+            return line == null ? "" : SecretInput.requireDecoded(line);
         } catch (IOException e) {
             throw CtlException.error(CtlException.SOFTWARE, "Password is not provided via argument or stdin");
         }

@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
 import io.leveret.model.Values;
 import io.leveret.model.VhostName;
@@ -95,12 +96,23 @@ public record BootstrapSettings(
     /**
      * Builds the command that forms the cluster. If the definitions to load at startup contain users, the default user
      * is not created. If they contain vhosts, a default vhost is only created if they contain it too.
+     *
+     * @throws ConfigException if a value to be stored has lost bytes in decoding. Existing clusters start regardless.
      */
     public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startup, Randomness randomness) {
         Set<String> defined = startup == null ? Set.of() : startup.vhostNames();
         List<VhostName> toCreate = vhosts.stream()
                 .filter(vhost -> defined.isEmpty() || defined.contains(vhost.value()))
                 .toList();
+        boolean createsDefaultUser = startup == null || !startup.hasUsers();
+        toCreate.forEach(vhost ->
+                requireDecoded("LEVERET_DEFAULT_VHOST (default_vhost) or LEVERET_FURTHER_VHOSTS", vhost.value()));
+        if (createsDefaultUser) {
+            requireDecoded("LEVERET_DEFAULT_USER (default_user)", user);
+            requireDecoded(PASSWORD + " (default_pass)", password);
+            permissions.forEach(
+                    pattern -> requireDecoded("LEVERET_DEFAULT_PERMISSION_* (default_permissions)", pattern));
+        }
         byte[] salt = new byte[SALT_BYTES];
         randomness.fill(salt);
         byte[] clusterId = new byte[CLUSTER_ID_BYTES];
@@ -111,12 +123,18 @@ public record BootstrapSettings(
                 permissions.get(1),
                 permissions.get(2));
         List<DefinitionChange> changes = new ArrayList<>(BootstrapDefinitions.formCommand(
-                        clusterName, clusterId, toCreate, startup != null && startup.hasUsers() ? null : defaultUser)
+                        clusterName, clusterId, toCreate, createsDefaultUser ? defaultUser : null)
                 .changes());
         for (VhostName vhost : toCreate) {
             changes.addAll(vhostInitializer.initialChanges(vhost, name -> createsUser(changes, name), randomness));
         }
         return new ClusterCommand.Form(changes);
+    }
+
+    private static void requireDecoded(String setting, String value) {
+        if (UndecodedText.isIn(value)) {
+            throw new ConfigException(UndecodedText.errorMessage(setting) + ", and set LANG=C.UTF-8");
+        }
     }
 
     private static boolean createsUser(List<DefinitionChange> changes, UserName name) {

@@ -2,6 +2,7 @@ package io.leveret.model.settings;
 
 import io.leveret.model.Causes;
 import io.leveret.model.TextFile;
+import io.leveret.model.UndecodedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ final class SettingsText {
         for (int i = 0; i < lines.size(); i++) {
             // Strip comments before checking the encoding, because invalid bytes in a comment are harmless.
             String line = lines.get(i).replaceFirst("(?s)(^|\\s)[#%].*", "");
-            if (line.contains("\uFFFD") || line.contains("\0")) {
+            if (UndecodedText.isIn(line) || line.contains("\0")) {
                 report.errors()
                         .add(file.getFileName() + ":" + (i + 1) + " this line is not UTF-8. Save the file as UTF-8");
                 return "";

@@ -2,6 +2,7 @@ package io.leveret.model.settings;
 
 import io.leveret.model.ByteSize;
 import io.leveret.model.Networks;
+import io.leveret.model.UndecodedText;
 import io.leveret.model.definition.QueueType;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -69,8 +70,7 @@ final class SettingsTranslator {
     private void warnOfSuspectValue(Setting setting, boolean isTerm) {
         String source = setting.location() + " " + setting.key();
         // ConfFormat checks the quotes in rabbitmq.conf, and variables are checked before they become settings.
-        if (!setting.location().startsWith("RABBITMQ_")
-                && (isTerm || StrayCharacters.hasInvalidBytes(setting.value()))) {
+        if (!setting.location().startsWith("RABBITMQ_") && (isTerm || UndecodedText.isIn(setting.value()))) {
             report.warnOfStrayCharacters(source, setting.value());
         }
         if (setting.key().matches(".*pass(word)?") && setting.value().startsWith("encrypted:")) {

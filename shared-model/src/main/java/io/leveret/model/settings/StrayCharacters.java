@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.UndecodedText;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,7 @@ final class StrayCharacters {
             return Optional.of("a byte order mark is part of the value. Save the file as UTF-8 without one");
         } else if (stripped.contains("\0")) {
             return Optional.of("NUL bytes, as in UTF-16, are part of the value. Save the file as UTF-8");
-        } else if (hasInvalidBytes(stripped)) {
+        } else if (UndecodedText.isIn(stripped)) {
             return Optional.of("the value has bytes that cannot be decoded. Save the file as UTF-8, and for"
                     + " variables set LANG=C.UTF-8");
         } else if (QUOTED.matcher(stripped).matches()) {
@@ -25,9 +26,5 @@ final class StrayCharacters {
             return Optional.of("a no-break space at the start or end of the value is part of it");
         }
         return Optional.empty();
-    }
-
-    static boolean hasInvalidBytes(String value) {
-        return value.contains("\uFFFD");
     }
 }

@@ -1,5 +1,7 @@
 package io.leveret.node.broker.auth;
 
+import io.leveret.model.LosslessUtf8;
+import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.definitions.Definitions;
@@ -7,21 +9,29 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Authenticates the users in the cluster's definitions. Hashes passwords off the event loops. Thread-safe. */
 final class InternalBackend implements AuthBackend {
     static final LoginResult WRONG_PASSWORD = new LoginResult.Refused("wrong password");
+    private static final Logger LOG = LoggerFactory.getLogger(InternalBackend.class);
     private static final LoginResult UNKNOWN_USER = new LoginResult.Refused("no such user");
 
     private final Permissions permissions;
     private final Definitions definitions;
     private final Executor hasher;
+
+    /** The users whose ambiguous password has been logged. Only successful logins add to it. */
+    private final Set<UserName> warnedUsers = ConcurrentHashMap.newKeySet();
 
     InternalBackend(Permissions permissions, Executor hasher) {
         this.permissions = permissions;
@@ -77,12 +87,22 @@ final class InternalBackend implements AuthBackend {
                     if (user == null) {
                         return UNKNOWN_USER;
                     }
-                    return password == null
-                                    || PasswordHash.matches(user.passwordHash(), user.hashingAlgorithm(), password)
+                    return password == null || checkPassword(user, password)
                             ? new LoginResult.Accepted(account(user.name()))
                             : WRONG_PASSWORD;
                 },
                 hasher);
+    }
+
+    /** Accepts a password that was stored with replacement characters, since its owner has no other, but warns. */
+    private boolean checkPassword(UserDefinition user, byte[] password) {
+        boolean matches = PasswordHash.matches(user.passwordHash(), user.hashingAlgorithm(), password);
+        if (matches && UndecodedText.isIn(LosslessUtf8.decode(password)) && warnedUsers.add(user.name())) {
+            LOG.warn(
+                    "the password of user '{}' was not UTF-8 when it was set, so others may match it. Change it",
+                    user.name());
+        }
+        return matches;
     }
 
     static @Nullable UserDefinition findUser(DefinitionsImage image, String user) {

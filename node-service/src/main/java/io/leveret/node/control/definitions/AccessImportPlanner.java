@@ -86,6 +86,7 @@ final class AccessImportPlanner {
             return;
         }
         UserDefinition existing = plan.image().user(name);
+        UserResource.checkPasswordEncoding(entry.optionalString("password"), existing);
         UserDefinition imported = reuseStoredHash(user, entry.optionalString("password"));
         plan.add(entry, new DefinitionChange.PutUser(imported));
         if (UserResource.isProtected(existing) && !imported.equals(existing)) {

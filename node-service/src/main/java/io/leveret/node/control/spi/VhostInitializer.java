@@ -1,5 +1,6 @@
 package io.leveret.node.control.spi;
 
+import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -14,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies this node's configured defaults (users, limits, policies) to a new vhost. They are stored as ordinary
  * definitions, so all nodes agree on them whatever their settings. A null {@code queueType} is classic. Thread-safe.
  */
 public record VhostInitializer(@Nullable String queueType, VhostDefaults defaults) {
+    private static final Logger LOG = LoggerFactory.getLogger(VhostInitializer.class);
     private static final int SALT_BYTES = 4;
 
     /** Returns the changes that set up a new vhost. A default user who already exists is only granted permissions. */
@@ -38,14 +42,19 @@ public record VhostInitializer(@Nullable String queueType, VhostDefaults default
             UserName name = user.permission().user();
             if (!userExists.test(name)) {
                 changes.add(new DefinitionChange.PutUser(
-                        new UserDefinition(name, hash(user.password(), random), PasswordHash.SHA_256, user.tags())));
+                        new UserDefinition(name, hash(user, random), PasswordHash.SHA_256, user.tags())));
             }
             changes.add(new DefinitionChange.PutPermission(user.permission()));
         }
         return changes;
     }
 
-    private static String hash(@Nullable String password, Randomness random) {
+    private static String hash(VhostDefaults.User user, Randomness random) {
+        String password = user.password();
+        if (password != null && UndecodedText.isIn(password)) {
+            LOG.warn("default user '{}' gets no password: {}", user, UndecodedText.errorMessage("the setting"));
+            return "";
+        }
         byte[] salt = new byte[SALT_BYTES];
         random.fill(salt);
         return password == null ? "" : PasswordHash.of(password, salt);

@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource.access;
 
+import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.UserLimitsView;
@@ -117,6 +118,7 @@ public final class UserResource {
                 resources.context().randomness());
         String password =
                 body.path("password").isString() ? body.path("password").stringValue() : "";
+        checkPasswordEncoding(password, resources.store().image().user(user.name()));
         boolean isUnchanged = !password.isEmpty()
                 && hasPasswordAndTags(resources.store().image().user(user.name()), password, user.tags());
         return resources
@@ -124,10 +126,20 @@ public final class UserResource {
                 .asNoOpIf(isUnchanged);
     }
 
+    /** Refuses a password that has lost bytes in decoding, unless the user has it already. */
+    public static void checkPasswordEncoding(String password, @Nullable UserDefinition existing) {
+        if (UndecodedText.isIn(password) && !hasPassword(existing, password)) {
+            throw ControlApiException.badRequest(UndecodedText.errorMessage("the password"));
+        }
+    }
+
     /** Detects a repeated request, which a comparison of the hashes would miss because each has a new salt. */
     private static boolean hasPasswordAndTags(@Nullable UserDefinition user, String password, List<String> tags) {
+        return user != null && user.tags().equals(tags) && hasPassword(user, password);
+    }
+
+    private static boolean hasPassword(@Nullable UserDefinition user, String password) {
         return user != null
-                && user.tags().equals(tags)
                 && user.hashingAlgorithm().equals(PasswordHash.SHA_256)
                 && PasswordHash.matches(
                         user.passwordHash(), PasswordHash.SHA_256, password.getBytes(StandardCharsets.UTF_8));
