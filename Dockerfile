@@ -2,7 +2,7 @@
 # It uses no BuildKit features, so that the Docker of Debian 12 can build it.
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
-ENV BUILD="mvn -B -ntp -Pquick -Dmaven.test.skip -pl node-service,admin-ui,leveretctl -am package"
+ENV BUILD="mvn -B -ntp -Pquick -Dmaven.test.skip -pl node-service,admin-ui,leveretctl,deploy/legal -am package"
 
 # A build without sources downloads all libraries and plugins. Its layer is kept until a pom changes.
 COPY pom.xml ./
@@ -13,14 +13,15 @@ COPY node-service/pom.xml node-service/
 COPY admin-ui/pom.xml admin-ui/
 COPY leveretctl/pom.xml leveretctl/
 COPY leveret-junit/pom.xml leveret-junit/
+COPY deploy/legal deploy/legal/
 COPY deploy/archive/pom.xml deploy/archive/
 COPY deploy/debian/pom.xml deploy/debian/
 COPY deploy/rpm/pom.xml deploy/rpm/
 COPY system-tests/pom.xml system-tests/
-RUN $BUILD && rm -rf ./*/target
+RUN $BUILD && rm -rf ./*/target deploy/legal/target
 
 COPY . .
-RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target
+RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target deploy/legal/target
 
 FROM eclipse-temurin:25-jre-noble
 # rabbitmqadmin needs Python. Health checks use curl or wget, which Temurin's images of Java 25 lack.
@@ -39,6 +40,7 @@ RUN /opt/leveret/bin/prepare-admin /opt/leveret & admin=$! \
  && /opt/leveret/bin/prepare-node /opt/leveret && LEVERET_CTL_LIB=/opt/leveret/leveretctl leveretctl --prepare && wait $admin
 
 ENV LEVERET_CONFIG_DIR=/etc/rabbitmq LEVERET_STATE_DIR=/var/lib/rabbitmq LEVERET_CTL_LIB=/opt/leveret/leveretctl LANG=C.UTF-8
+LABEL org.opencontainers.image.licenses=Apache-2.0
 USER 999:999
 VOLUME /var/lib/rabbitmq
 EXPOSE 5671 5672 15671 15672 15692

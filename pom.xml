@@ -30,6 +30,7 @@
     <module>node-service</module>
     <module>admin-ui</module>
     <module>leveretctl</module>
+    <module>deploy/legal</module>
     <module>leveret-junit</module>
     <module>deploy/archive</module>
     <module>deploy/debian</module>

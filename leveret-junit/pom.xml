@@ -22,6 +22,10 @@
       <groupId>io.leveret</groupId><artifactId>leveretctl</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.leveret</groupId><artifactId>legal</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -40,6 +44,24 @@
               <overWriteSnapshots>true</overWriteSnapshots>
               <silent>true</silent>
               <outputDirectory>${project.build.outputDirectory}/io/leveret/junit</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Without the SBOM, which would make scanners report the libraries of the admin. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>legal</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <resources>
+                <resource><directory>../deploy/legal/target/legal</directory><excludes><exclude>sbom.cdx.json</exclude></excludes></resource>
+              </resources>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
             </configuration>
           </execution>
         </executions>

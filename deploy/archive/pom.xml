@@ -23,6 +23,7 @@
     <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.leveret</groupId><artifactId>admin-ui</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.leveret</groupId><artifactId>leveretctl</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.leveret</groupId><artifactId>legal</artifactId><version>${project.version}</version><type>pom</type></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -35,48 +36,19 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-        <version>${license-plugin.version}</version>
-        <configuration>
-          <acceptPomPackaging>true</acceptPomPackaging>
-          <excludedScopes>test,provided</excludedScopes>
-          <failOnMissing>true</failOnMissing>
-          <outputDirectory>${legal}</outputDirectory>
-        </configuration>
-        <executions>
-          <execution>
-            <id>list</id>
-            <phase>package</phase>
-            <goals><goal>add-third-party</goal></goals>
-            <configuration><excludedGroups>io.leveret</excludedGroups></configuration>
-          </execution>
-          <execution>
-            <id>sbom</id>
-            <phase>package</phase>
-            <goals><goal>add-third-party</goal></goals>
-            <configuration>
-              <fileTemplate>${project.basedir}/src/sbom.ftl</fileTemplate>
-              <thirdPartyFilename>sbom.cdx.json</thirdPartyFilename>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
+        <!-- Leaves out the empty directories of jars without a text, which an assembly would keep. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>licenses</id>
+            <id>legal</id>
             <phase>package</phase>
-            <goals><goal>unpack-dependencies</goal></goals>
+            <goals><goal>copy-resources</goal></goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.leveret</excludeGroupIds>
-              <includes>LICENSE*,NOTICE*,META-INF/LICENSE*,META-INF/NOTICE*,META-INF/license*,META-INF/notice*,META-INF/license*/**</includes>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <outputDirectory>${legal}/licenses</outputDirectory>
-              <silent>true</silent>
+              <resources>
+                <resource><directory>${top}/deploy/legal/target/legal</directory></resource>
+              </resources>
+              <outputDirectory>${legal}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -1,8 +1,9 @@
-<#-- A CycloneDX SBOM from the list of libraries. CycloneDX's own plugin needs the network, and hashes each jar eight times. -->
+<#-- A CycloneDX SBOM from the list of libraries. CycloneDX's own plugin does not run in an offline build. -->
 {
   "bomFormat": "CycloneDX",
   "specVersion": "1.6",
   "version": 1,
+  "metadata": {"component": {"type": "application", "group": "io.leveret", "name": "leveret", "version": "<#list dependencyMap as entry><#if entry.getKey().groupId == "io.leveret">${entry.getKey().version}<#break></#if></#list>"}},
   "components": [
 <#list dependencyMap as entry>
   <#assign library = entry.getKey()>
