@@ -19,6 +19,9 @@
     <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.leveret</groupId><artifactId>admin-ui</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.leveret</groupId><artifactId>leveretctl</artifactId><version>${project.version}</version></dependency>
+    <!-- The node excludes libraries of these two that the admin ships. LegalFilesIT compares the SBOM with the shipped jars. -->
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
