@@ -35,17 +35,58 @@ jobs:
             17
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: JAVA25_HOME="$JAVA_HOME_25_X64" .ci/run
+      - run: JAVA25_HOME="$JAVA_HOME_25_X64" JAVA_25_HOME="$JAVA_HOME_25_X64" .ci/run
+
+  # The README's commands, as a user other than root.
+  readme:
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: macos-15, java: 17}
+          - {os: ubuntu-24.04, java: 21}
+          - {os: ubuntu-24.04, java: 25}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: |
+          bin/leveret up
+          bin/rabbitmqctl -n rabbit3 shutdown
+          bin/leveret down
+      - run: mvn -B -ntp verify
 
   nightly:
     if: github.event_name == 'schedule'
     # The Kubernetes test needs cgroup v1, so this runner is a Debian 12 machine as in docs/internals/testing.md.
+    # Its user needs sudo without a password.
     runs-on: [self-hosted, linux]
     timeout-minutes: 360
     steps:
+      # The last run may have been killed while root owned the workspace.
+      - run: sudo -n chown -R "$(id -u):$(id -g)" "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
       - run: config/check-reproducible
-      - run: .ci/run all
+      # Git refuses to clone a repository of another user.
+      - run: sudo -n chown -R root "$GITHUB_WORKSPACE"
+      # The tests install packages, create namespaces, mount file systems and start a container engine.
+      - run: sudo -n -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" JAVA25_HOME="$JAVA_HOME_25_X64" JAVA_25_HOME="$JAVA_HOME_25_X64" .ci/run all
+      - if: always()
+        run: sudo -n chown -R "$(id -u):$(id -g)" "$GITHUB_WORKSPACE"
