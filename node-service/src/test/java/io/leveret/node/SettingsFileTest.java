@@ -101,6 +101,12 @@ class SettingsFileTest {
         assertThat(readBoth(line.getBytes(UTF_8))).containsOnly(new Result(0, secret + "\n"));
     }
 
+    /** Imitates Bash 3, which exits with status 0 after an unset variable. */
+    @Test
+    void anExitWithoutAStatusIsAnErrorInBash3() throws Exception {
+        assertRefused("BASH_VERSION=3.2.57; exit 0".getBytes(UTF_8), "the shell cannot run");
+    }
+
     @Test
     void noShellHasTheFileInItsArguments() throws Exception {
         Path arguments = directory.resolve("arguments");
