@@ -8,7 +8,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
@@ -41,25 +43,55 @@ record Installation(Path home, Path lib) {
     /** Unpacks the jars, and deletes earlier builds unless a running process may need them ({@code isInUse}). */
     void install(boolean isInUse, PrintStream err) throws IOException {
         Files.createDirectories(lib);
-        List<Path> current = List.of(unpack("admin-ui", "admin", err), unpack("node-service", "node", err));
+        List<Build> builds = List.of(findBuild("admin-ui", "admin-"), findBuild("node-service", "node-"));
+        Map<Build, Process> unpacking = new LinkedHashMap<>();
+        for (Build build : builds) {
+            if (!build.isInstalled()) {
+                unpacking.put(build, build.startUnpacking());
+            }
+        }
+        if (!unpacking.isEmpty()) {
+            Progress progress = Progress.start(err, "unpacking the build");
+            while (!Await.until(1, () -> unpacking.values().stream().noneMatch(Process::isAlive))) {
+                progress.reportIfDue("still working");
+            }
+        }
+        for (Map.Entry<Build, Process> entry : unpacking.entrySet()) {
+            Build build = entry.getKey();
+            if (entry.getValue().exitValue() != 0) {
+                throw new LocalCommandException(build.jar() + " cannot be unpacked into " + build.dir());
+            }
+            Files.deleteIfExists(build.link());
+            Files.createSymbolicLink(build.link(), build.linkTarget());
+        }
         for (Path path : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
-            if (path.getFileName().toString().matches("(node|admin)-\\d+") && !current.contains(path)) {
+            if (path.getFileName().toString().matches("(node|admin)-\\d+")
+                    && builds.stream().map(Build::dir).noneMatch(path::equals)) {
                 ClusterDirectory.deleteTree(path);
             }
         }
     }
 
-    /** Unpacks a build into its own directory, points the module's jar link at it, and returns the directory. */
-    private Path unpack(String module, String name, PrintStream err) throws IOException {
-        Path jar = findPackagedJar(module);
-        Path dir = lib.resolve(name + "-" + checksum(jar));
-        Path link = lib.resolve(module + ".jar");
-        Path target = lib.relativize(dir).resolve(link.getFileName());
-        if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
-            Progress progress = Progress.start(err, "unpacking the " + name);
+    /** A module's packaged jar, and the directory into which it is unpacked. A link names the installed build. */
+    private record Build(String module, Path jar, Path dir) {
+        Path link() {
+            return dir.resolveSibling(module + ".jar");
+        }
+
+        Path linkTarget() {
+            return dir.getFileName().resolve(module + ".jar");
+        }
+
+        boolean isInstalled() throws IOException {
+            return Files.isSymbolicLink(link())
+                    && Files.readSymbolicLink(link()).equals(linkTarget())
+                    && Files.exists(link());
+        }
+
+        Process startUnpacking() throws IOException {
             // Unpacking a build again changes the jar's modification time, which invalidates its cache.
             Files.deleteIfExists(dir.resolve(module + ".stamp"));
-            Process process = new ProcessBuilder(
+            return new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-XX:TieredStopAtLevel=1",
@@ -74,16 +106,12 @@ record Installation(Path home, Path lib) {
                             dir.toString())
                     .inheritIO()
                     .start();
-            while (!Await.until(1, () -> !process.isAlive())) {
-                progress.reportIfDue("still working");
-            }
-            if (process.onExit().join().exitValue() != 0) {
-                throw new LocalCommandException(jar + " cannot be unpacked into " + dir);
-            }
-            Files.deleteIfExists(link);
-            Files.createSymbolicLink(link, target);
         }
-        return dir;
+    }
+
+    private Build findBuild(String module, String prefix) throws IOException {
+        Path jar = findPackagedJar(module);
+        return new Build(module, jar, lib.resolve(prefix + checksum(jar)));
     }
 
     private Path findPackagedJar(String module) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,21 @@ class LocalCommandTest {
         assertThat(run("down")).startsWith("0 leveret: there is no cluster");
         new ClusterDirectory(data).writeNodeCount(1);
         assertThat(run("down")).isEqualTo("0 ");
+    }
+
+    @Test
+    void downStopsTheTraining() throws Exception {
+        new ClusterDirectory(data).writeNodeCount(1);
+        Process training = new ProcessBuilder("/bin/sh", "-c", "read line", "bin/prepare-node").start();
+        try {
+            Files.writeString(
+                    Files.createDirectory(data.resolve("training")).resolve("node.pid"), training.pid() + "\n");
+
+            assertThat(run("down")).isEqualTo("0 ");
+            assertThat(training.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            training.destroy();
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -86,6 +87,19 @@ class ScriptsIT {
     void theCommandLineStartsFromItsArchive() throws Exception {
         assertThat(shell("JAVA_TOOL_OPTIONS=-verbose:class bin/leveretctl ping | grep 'LeveretCtl source'"))
                 .contains("shared objects file");
+    }
+
+    @Test
+    void aRestartedNodeUsesTheCacheThatWasWrittenInTheBackground() throws Exception {
+        Path stamp = data.resolve("lib/node-service.jar").toRealPath().resolveSibling("node-service.stamp");
+        Path log = data.resolve("training/node.log");
+        await().atMost(Duration.ofMinutes(10))
+                .until(() -> Files.exists(stamp) || Files.readString(log).contains("could not write"));
+        assertThat(stamp).as(Files.readString(log)).exists();
+
+        assertThat(shell("bin/leveret stop rabbit3; bin/leveret up")).doesNotContain("preparing");
+        assertThat(shell("cat /proc/$(cat \"$LEVERET_DATA/rabbit3/node.pid\")/maps"))
+                .containsPattern("node-service\\.(jsa|aot)");
     }
 
     @Test
