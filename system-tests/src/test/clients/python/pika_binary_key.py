@@ -2,6 +2,7 @@
 
 Usage: PORT publish EXCHANGE KEY | PORT get QUEUE | PORT reject QUEUE
 """
+
 import base64
 import sys
 
@@ -21,7 +22,10 @@ with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", int(port))) 
         except pika.exceptions.ChannelClosedByBroker as error:
             print(error.reply_text)
     else:
-        method, properties, _ = channel.basic_get(name) if action == "get" else next(channel.consume(name, inactivity_timeout=60))
+        if action == "get":
+            method, properties, _ = channel.basic_get(name)
+        else:
+            method, properties, _ = next(channel.consume(name, inactivity_timeout=60))
         channel.basic_reject(method.delivery_tag, requeue=action == "get")
         deaths = (properties.headers or {}).get("x-death", [])
         keys = [method.routing_key] + [key for death in deaths for key in death["routing-keys"]]
