@@ -3,6 +3,7 @@ package io.leveret.admin;
 import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
+import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.model.settings.SecretFile;
 import java.util.Map;
@@ -26,7 +27,9 @@ public class AdminApplication {
         Map<String, Object> properties;
         try {
             // Broker nodes already log the RabbitMQ settings that are ignored, so they are not logged here.
-            env = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
+            env = RabbitMqSettings.read(
+                            System.getenv(),
+                            NodeHost.selectForAdmin(System.getenv()).name())
                     .environment();
             properties = AdminProperties.of(env);
         } catch (InvalidSettingsException e) {

@@ -17,6 +17,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
 import io.leveret.model.control.PlainNodeException;
+import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.model.settings.SecretFile;
 import java.io.FileDescriptor;
@@ -40,7 +41,7 @@ public final class LeveretCtl {
     private final NamesToEscape namesToEscape = new NamesToEscape();
 
     LeveretCtl(Map<String, String> env, PrintStream out, PrintStream err) {
-        this.env = RabbitMqSettings.readUsable(env, RabbitMqSettings.hostName());
+        this.env = RabbitMqSettings.readUsable(env, NodeHost.select(env).name());
         this.rawEnv = env;
         this.out = out;
         this.err = err;

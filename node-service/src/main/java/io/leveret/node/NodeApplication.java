@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.model.settings.NodeHost;
 import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
@@ -53,17 +54,20 @@ public final class NodeApplication {
         RabbitMqSettings settings;
         NodeConfig config;
         try {
-            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName(), StompSettings::validate);
+            NodeHost host = NodeHost.select(System.getenv());
+            settings = RabbitMqSettings.read(System.getenv(), host.name(), StompSettings::validate);
             NodeLog.configure(
                     settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
                     settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));
+            host.warning().ifPresent(LOG::warn);
+            settings.remarks().forEach(LOG::warn);
             config = PortAssigner.configure(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
-            exitWithError(EXIT_CONFIG, e);
+            // DNS or the network may recover, and systemd does not restart a node after EXIT_CONFIG.
+            exitWithError(e instanceof ConfigException invalid && invalid.isTransient() ? EXIT_FAILED : EXIT_CONFIG, e);
             return;
         }
         LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), NodeServer.VERSION, Runtime.version());
-        settings.remarks().forEach(LOG::warn);
         writePid(settings.environment().getOrDefault("LEVERET_PID_FILE", ""));
         try {
             if (config.limits().warmUpMessages() > 0) {

@@ -6,6 +6,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
 import io.leveret.model.settings.EnabledPlugins;
 import io.leveret.model.settings.InvalidSettingsException;
+import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,7 +126,8 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         }
         Map<String, String> env = new HashMap<>(call.rawEnv());
         env.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
-        for (String plugin : Plugins.optionalIn(RabbitMqSettings.readUsable(env, RabbitMqSettings.hostName()))) {
+        for (String plugin : Plugins.optionalIn(
+                RabbitMqSettings.readUsable(env, NodeHost.select(env).name()))) {
             if (removed.contains(plugin)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,

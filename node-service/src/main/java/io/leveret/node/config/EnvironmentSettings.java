@@ -47,7 +47,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         try {
             return LocalAddresses.ofThisMachine().findFirst(string(name, fallback));
         } catch (UnknownHostException e) {
-            throw new ConfigException(name + ": " + e.getMessage());
+            throw new ConfigException(name + ": " + e.getMessage(), /* isTransient= */ true);
         }
     }
 
@@ -55,7 +55,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         try {
             return LocalAddresses.ofThisMachine().find(host);
         } catch (UnknownHostException e) {
-            throw new ConfigException(name + ": " + e.getMessage());
+            throw new ConfigException(name + ": " + e.getMessage(), /* isTransient= */ true);
         }
     }
 

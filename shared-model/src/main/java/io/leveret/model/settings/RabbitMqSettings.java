@@ -1,8 +1,6 @@
 package io.leveret.model.settings;
 
 import io.leveret.model.Plugins;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -86,13 +84,9 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return collect(env, host, new SettingsReport()).environment();
     }
 
-    /** Returns this machine's host name, used for the node name, or {@code localhost} if it does not resolve. */
+    /** Returns this machine's host name, whether or not it resolves. A node is named after {@link NodeHost}. */
     public static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
-        }
+        return LocalHost.lookUp().name();
     }
 
     private static RabbitMqSettings collect(Map<String, String> env, String host, SettingsReport report) {

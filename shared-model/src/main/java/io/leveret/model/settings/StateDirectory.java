@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A directory laid out like {@code /var/lib/rabbitmq}: the default location of the cookie, data and pid file. */
 final class StateDirectory {
@@ -60,6 +61,7 @@ final class StateDirectory {
         // Add a suffix, because the directory named after the node may still contain RabbitMQ's data.
         String defaultDir = nodePath(dir, vars) + "-leveret";
         vars.put(DATA_VARIABLE, defaultDir);
+        warnOfOtherHostNames(Path.of(defaultDir), report);
         if (!hasData(dir)) {
             return;
         }
@@ -80,6 +82,23 @@ final class StateDirectory {
                     .add(NODE_NAME_VARIABLE + ": " + dir
                             + " is a volume of release 0.1.0, so this node keeps its name "
                             + vars.get(NODE_NAME_VARIABLE) + " in place of " + configuredName);
+        }
+    }
+
+    /** Reports the data that this node has stored under other host names, whose messages it does not serve. */
+    private static void warnOfOtherHostNames(Path dataDir, SettingsReport report) {
+        String ownName = String.valueOf(dataDir.getFileName());
+        String prefix = ownName.substring(0, ownName.indexOf('@') + 1);
+        String[] names = dataDir.resolveSibling(".").toFile().list();
+        List<String> others = Stream.of(names == null ? new String[0] : names)
+                .filter(name -> name.startsWith(prefix) && !name.equals(ownName))
+                .filter(name -> hasData(dataDir.resolveSibling(name).toString()))
+                .sorted()
+                .toList();
+        if (!others.isEmpty()) {
+            report.warnings()
+                    .add("this node uses " + dataDir + ", and not the data stored under another host name in "
+                            + String.join(", ", others) + ": see docs/operating/clustering.md#node-names");
         }
     }
 

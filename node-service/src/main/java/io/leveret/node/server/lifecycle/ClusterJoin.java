@@ -293,13 +293,16 @@ public final class ClusterJoin {
         while (true) {
             List<String> problems = new ArrayList<>();
             Set<String> addresses = new TreeSet<>(resolveDnsPeers(problems));
+            // After a failed lookup, the number of nodes that have not responded is unknown.
+            boolean isListComplete = problems.isEmpty();
             config.members().forEach(address -> addresses.add(address.control()));
             current.localResponse().members().forEach(address -> addresses.add(address.control()));
             addresses.remove(config.self().control());
             List<DiscoveryResponse> responses = queryPeers(addresses, problems);
             // An unresponsive address may belong to an existing cluster, or to a node that is about to start.
-            boolean canSkipUnresponsive =
-                    clock.nanoTime() - deadlineNanos >= 0 && current.canFormWithout(problems.size(), responses);
+            boolean canSkipUnresponsive = isListComplete
+                    && clock.nanoTime() - deadlineNanos >= 0
+                    && current.canFormWithout(problems.size(), responses);
             if (problems.isEmpty()
                     || canSkipUnresponsive
                     || responses.stream().anyMatch(response -> response.clusterId() != null)) {
