@@ -1,9 +1,9 @@
 package io.leveret.node;
 
-import io.leveret.model.settings.NodeHost;
 import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
+import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
 import io.leveret.node.config.NodeConfig;
@@ -121,8 +121,6 @@ public final class NodeApplication {
     private static void shortenDnsCaching() {
         Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // gRPC, which Raft uses, has its own cache and reads the system property.
-        System.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
     }
 
     private static void exitWithError(int status, Throwable cause) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the failure domain of this node, or null
  * @param isSafeMode whether the node only holds the metadata, so that an operator can remove a definition
  * @param isSecretChanged whether the data may have been written under a different cluster secret
- * @param clusterInterface the resolved private address that peer links, Hazelcast, Raft and the control API listen on
+ * @param clusterAddress the private address that peer links, Hazelcast, Raft and the control API listen on
  * @param consumerTimeout how long a delivery may stay unsettled before its channel is closed; zero disables this
  * @param netTickTime how long a node may be unresponsive before it is considered down
  * @param shovels the static shovels
@@ -47,7 +47,7 @@ public record NodeConfig(
         AmqpSettings amqp,
         StompSettings stomp,
         List<MetricsEndpoint> metrics,
-        String clusterInterface,
+        ListenAddress clusterAddress,
         Duration netTickTime,
         Duration mirrorDeadline,
         EarlyFailover failover,
@@ -103,7 +103,7 @@ public record NodeConfig(
                 AmqpSettings.read(env),
                 StompSettings.read(env),
                 MetricsSettings.read(env),
-                clusterInterface(env, isSingle),
+                clusterAddress(env, isSingle),
                 netTickTime,
                 env.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
                 EarlyFailover.read(env, electionTimeout),
@@ -120,6 +120,11 @@ public record NodeConfig(
                 TlsSettings.read(env),
                 standby(env, members.get(0), isSingle),
                 SettingsRedactor.redactVariables(environment));
+    }
+
+    /** Returns the current IP address of the inter-node ports. */
+    public String clusterInterface() {
+        return clusterAddress.ip();
     }
 
     public boolean isTlsRequired() {
@@ -165,14 +170,14 @@ public record NodeConfig(
     }
 
     /** Resolves the address for cluster traffic. Only a single-node cluster accepts a name with several addresses. */
-    private static String clusterInterface(EnvironmentSettings env, boolean isSingle) {
+    private static ListenAddress clusterAddress(EnvironmentSettings env, boolean isSingle) {
         String name = "LEVERET_CLUSTER_INTERFACE";
         String address = isSingle ? env.firstLocalAddress(name, "127.0.0.1") : env.localAddress(name, "127.0.0.1");
         if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
             throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
                     + " is a wildcard address; set a private address that only the nodes and the admin can reach");
         }
-        return address;
+        return new ListenAddress(env.string(name, address), address);
     }
 
     private static List<MemberAddress> members(String list, NodeName self) {

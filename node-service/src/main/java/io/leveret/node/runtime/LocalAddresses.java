@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Resolves host names to addresses of this machine. Nothing is persisted, as a container's address can change. */
@@ -52,6 +53,25 @@ public final class LocalAddresses {
     /** Like {@link #find}, but picks the first of several addresses, which is the one that a local client would use. */
     public String findFirst(String host) throws UnknownHostException {
         return awaitLocalAddresses(host).get(0).getHostAddress();
+    }
+
+    /**
+     * Returns the host's new address, if this machine has lost {@code current}. Ignores loopback and link-local
+     * addresses, which some resolvers return while the network is down. Does not retry.
+     *
+     * @throws UnknownHostException if the address is lost, and the host has no single other one here
+     */
+    public Optional<String> findReplacement(String host, String current) throws UnknownHostException {
+        if (!resolve(current).local().isEmpty()) {
+            return Optional.empty();
+        }
+        List<InetAddress> routable = resolve(host).local().stream()
+                .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .toList();
+        if (routable.isEmpty()) {
+            throw new UnknownHostException(host + " does not resolve to another address of this machine");
+        }
+        return Optional.of(requireSingle(host, routable)).filter(address -> !address.equals(current));
     }
 
     private List<InetAddress> awaitLocalAddresses(String host) throws UnknownHostException {

@@ -21,6 +21,7 @@ import io.leveret.node.server.lifecycle.DataDirectoryCheck;
 import io.leveret.node.server.lifecycle.DataDirectoryReset;
 import io.leveret.node.server.lifecycle.MemberCommands;
 import io.leveret.node.server.lifecycle.NodeRemovedException;
+import io.leveret.node.server.lifecycle.PeerAddressManager;
 import io.leveret.node.server.lifecycle.ProcessState;
 import io.leveret.node.server.lifecycle.RestartReason;
 import io.leveret.node.setaside.SetAsideQueue;
@@ -97,7 +98,8 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         this.setAside = new SetAsideStore(config.dataDirectory(), clock);
         this.directoryReset = new DataDirectoryReset(config, clusterJoin, setAside, faultHandler, version);
         this.directoryCheck = new DataDirectoryCheck(config, clusterJoin, directoryReset, clock);
-        this.commands = new MemberCommands(config, version, this, state, clusterJoin, directoryReset, directoryCheck);
+        this.commands =
+                new MemberCommands(config, version, this, state, clusterJoin, directoryReset, directoryCheck, tls);
     }
 
     @Override
@@ -301,6 +303,25 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
             }
             broker = null;
             state.markStopped();
+        }
+    }
+
+    PeerAddressManager peerAddresses() {
+        return commands.peerAddresses();
+    }
+
+    /** Restarts the broker on the new address. A single node is spared, as it would lose its transient messages. */
+    void onAddressChanged() {
+        Broker current = broker;
+        String change = "its address has changed to " + config.clusterInterface();
+        if (current == null) {
+            return;
+        }
+        if (commands.knownMembers().others().isEmpty()) {
+            LOG.warn(
+                    "this node keeps serving, but {}. Run stop_app and start_app before another node joins it", change);
+        } else {
+            current.restartReason().complete(RestartReason.of(change));
         }
     }
 

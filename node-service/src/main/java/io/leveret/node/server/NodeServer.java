@@ -20,6 +20,7 @@ import io.leveret.node.runtime.FatalFaultHandler;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.runtime.Worker;
 import io.leveret.node.server.lifecycle.DataDirectory;
 import io.leveret.node.tls.TlsFileWatcher;
 import io.leveret.node.tls.TlsMaterial;
@@ -30,6 +31,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeServer implements AutoCloseable {
     public static final String VERSION =
             Objects.requireNonNullElse(NodeServer.class.getPackage().getImplementationVersion(), "unpackaged");
+
+    private static final long ADDRESS_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeProcess process;
     private final PeerControlClient peers;
@@ -74,12 +79,33 @@ public final class NodeServer implements AutoCloseable {
                 tls == null ? address : new InetSocketAddress(loopback, 0),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), controlTls),
                 () -> isReady && !refusesClients() && readiness.isReady()));
+        Consumer<InetSocketAddress> rebind = server::rebind;
         if (tls != null) {
-            resources.add(new TlsTerminatingProxy(
+            TlsTerminatingProxy proxy = resources.add(new TlsTerminatingProxy(
                     address, new InetSocketAddress(loopback, server.port()), tls, faultHandler));
+            rebind = proxy::rebind;
         }
-
+        if (!config.clusterAddress().isLoopback()) {
+            monitorAddresses(config, rebind, faultHandler);
+        }
         resources.add(new PortMonitor(new PortCheck(process, peers, controlTls), faultHandler));
+    }
+
+    /** Follows changes of this node's address, and of those of its peers. */
+    private void monitorAddresses(NodeConfig config, Consumer<InetSocketAddress> rebind, FaultHandler faultHandler) {
+        ListenAddressMonitor monitor = new ListenAddressMonitor(config.clusterAddress(), ip -> {
+            rebind.accept(new InetSocketAddress(ip, config.self().controlPort()));
+            config.clusterAddress().update(ip);
+            process.onAddressChanged();
+        });
+        Worker.Step step = () -> {
+            monitor.poll();
+            if (config.standby() == null) {
+                process.peerAddresses().poll();
+            }
+            return ADDRESS_POLL_NANOS;
+        };
+        resources.add(Worker.start("addresses", step, faultHandler));
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalAddressesTest {
     private final Container container = new Container();
@@ -24,7 +25,8 @@ class LocalAddressesTest {
                 "two-networks", List.of("172.18.0.2", "172.19.0.2"),
                 "one-of-them-here", List.of("172.18.0.3", "172.18.0.2"),
                 "node2", List.of("172.18.0.3"));
-        private static final Set<String> HERE = Set.of("0.0.0.0", "172.18.0.2", "172.19.0.2", "fd00:0:0:0:0:0:0:2");
+        private static final Set<String> HERE =
+                Set.of("0.0.0.0", "127.0.1.1", "172.18.0.2", "172.19.0.2", "fd00:0:0:0:0:0:0:2");
 
         private int pauses;
         private int namesKnownAfter;
@@ -77,6 +79,20 @@ class LocalAddressesTest {
     void aHostLeadsToItsAddressOnThisMachine(String host, String address) throws Exception {
         assertThat(addresses.find(host)).isEqualTo(address);
         assertThat(container.pauses).isZero();
+    }
+
+    @Test
+    void replacesOnlyLostAddress() throws Exception {
+        assertThat(addresses.findReplacement("node1", "172.19.0.2")).isEmpty();
+        assertThat(addresses.findReplacement("nobody", "172.19.0.2")).isEmpty();
+        assertThat(addresses.findReplacement("node1", "172.18.0.9")).contains("172.18.0.2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nobody", "node2", "two-networks", "127.0.1.1"})
+    void rejectsUnusableReplacement(String host) {
+        assertThatThrownBy(() -> addresses.findReplacement(host, "172.18.0.9"))
+                .isInstanceOf(UnknownHostException.class);
     }
 
     @Test

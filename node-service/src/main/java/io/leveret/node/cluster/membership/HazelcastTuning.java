@@ -7,6 +7,8 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperty;
+import io.leveret.node.runtime.PeerHosts;
+import java.util.List;
 
 /** Builds the Hazelcast configuration. Everything except membership is disabled. */
 final class HazelcastTuning {
@@ -69,7 +71,8 @@ final class HazelcastTuning {
         network.setMemberEndpointConfig(endpoint);
         network.getJoin().getAutoDetectionConfig().setEnabled(false);
         network.getJoin().getMulticastConfig().setEnabled(false);
-        TcpIpConfig join = network.getJoin().getTcpIpConfig();
+        TcpIpConfig join = new SeedConfig();
+        network.getJoin().setTcpIpConfig(join);
         join.setEnabled(true);
         join.setConnectionTimeoutSeconds(CONNECT_TIMEOUT_SECONDS);
         settings.seeds().forEach(join::addMember);
@@ -77,6 +80,14 @@ final class HazelcastTuning {
         // Bind and advertise this exact address. With an interface list, the member would advertise a seed's host name,
         // which peers could resolve to the old address of a node that returned with a new one.
         config.setProperty("hazelcast.local.localAddress", settings.address());
+    }
+
+    /** Applies {@link PeerHosts} to the seeds, which Hazelcast reads again for every attempt to join or merge. */
+    private static final class SeedConfig extends TcpIpConfig {
+        @Override
+        public List<String> getMembers() {
+            return super.getMembers().stream().map(PeerHosts::rewrite).toList();
+        }
     }
 
     private static void configureFailureDetection(Config config, MembershipSettings settings) {

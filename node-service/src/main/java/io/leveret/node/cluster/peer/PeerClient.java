@@ -3,6 +3,7 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.PeerHosts;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.WorkerPool;
 import io.netty.bootstrap.Bootstrap;
@@ -133,7 +134,7 @@ final class PeerClient {
         }
         try {
             resolverPool.execute(() -> {
-                InetSocketAddress resolved = new InetSocketAddress(address.getHostString(), address.getPort());
+                InetSocketAddress resolved = PeerHosts.resolve(address.getHostString(), address.getPort());
                 if (resolved.isUnresolved()) {
                     onFailure.accept("cannot resolve host " + address.getHostString());
                 } else {

@@ -1,13 +1,13 @@
 package io.leveret.node.cluster.raft;
 
-import java.net.InetAddress;
+import io.leveret.model.Networks;
+import io.leveret.node.runtime.PeerHosts;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;
 import org.apache.ratis.thirdparty.io.grpc.NameResolver;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves host names that {@link URI} does not accept, and gRPC therefore refuses, such as {@code node1.shop_cluster}.
- * All other names are delegated to gRPC's own resolver. Thread-safe.
+ * Resolves host names with {@link PeerHosts}, including those that gRPC refuses because {@link URI} does, such as
+ * {@code node1.shop_cluster}. IP addresses are delegated to gRPC's own resolver. Thread-safe.
  */
 final class RaftNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "dns";
@@ -43,7 +43,9 @@ final class RaftNameResolverProvider extends NameResolverProvider {
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
         String address = Objects.requireNonNullElse(target.getPath(), "").replaceFirst("^/", "");
-        return address.matches("[\\w.-]+:[0-9]+") && URI.create("//" + address).getHost() == null
+        return address.matches("[\\w.-]+:[0-9]+")
+                        && Networks.address(address.substring(0, address.indexOf(':')))
+                                .isEmpty()
                 ? new Resolver(address, Objects.requireNonNull(args.getOffloadExecutor()))
                 : delegate.newNameResolver(target, args);
     }
@@ -95,8 +97,7 @@ final class RaftNameResolverProvider extends NameResolverProvider {
             int colon = address.indexOf(':');
             int port = Integer.parseInt(address.substring(colon + 1));
             try {
-                List<EquivalentAddressGroup> addresses = Stream.of(
-                                InetAddress.getAllByName(address.substring(0, colon)))
+                List<EquivalentAddressGroup> addresses = PeerHosts.resolveAll(address.substring(0, colon)).stream()
                         .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                         .toList();
                 target.onResult(ResolutionResult.newBuilder()

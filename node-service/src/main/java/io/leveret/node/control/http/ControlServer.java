@@ -6,8 +6,11 @@ import io.leveret.node.runtime.ListenException;
 import jakarta.servlet.http.HttpServlet;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
+import org.apache.catalina.Service;
+import org.apache.catalina.connector.Connector;
 import org.apache.coyote.AbstractProtocol;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
+import org.springframework.boot.tomcat.TomcatWebServer;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
@@ -32,15 +35,7 @@ public final class ControlServer implements AutoCloseable {
         TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(address.getPort());
         factory.setProtocol(AnyHostName.class.getName());
         factory.setAddress(address.getAddress());
-        factory.addConnectorCustomizers(connector -> {
-            // Names may contain a slash, which is percent-encoded in a path.
-            connector.setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
-            connector.setEncodedReverseSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
-            AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
-            protocol.setMinSpareThreads(1);
-            protocol.setMaxConnections(MAX_SOCKETS);
-            connector.setProperty("maxHttpRequestHeaderSize", String.valueOf(MAX_HEADER_BYTES));
-        });
+        factory.addConnectorCustomizers(ControlServer::configure);
         server = factory.getWebServer(context -> {
             context.addServlet("control", api).addMapping("/control/*");
             context.addServlet("probes", new ProbeServlet(readinessCheck)).addMapping("/");
@@ -50,6 +45,40 @@ public final class ControlServer implements AutoCloseable {
         } catch (WebServerException e) {
             throw new ListenException("control", address, e);
         }
+    }
+
+    private static void configure(Connector connector) {
+        // Names may contain a slash, which is percent-encoded in a path.
+        connector.setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
+        connector.setEncodedReverseSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
+        AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
+        protocol.setMinSpareThreads(1);
+        protocol.setMaxConnections(MAX_SOCKETS);
+        connector.setProperty("maxHttpRequestHeaderSize", String.valueOf(MAX_HEADER_BYTES));
+    }
+
+    /**
+     * Moves the port, or throws {@link ListenException} and keeps the current one. Replaces only the connector, because
+     * threads that start_app has created depend on the server's class loader. Not thread-safe.
+     */
+    public void rebind(InetSocketAddress address) {
+        Service service = ((TomcatWebServer) server).getTomcat().getService();
+        Connector previous = service.findConnectors()[0];
+        AnyHostName protocol = new AnyHostName();
+        protocol.setAddress(address.getAddress());
+        Connector next = new Connector(protocol);
+        next.setPort(address.getPort());
+        // Otherwise stopping the connector would not release the port.
+        next.setProperty("bindOnInit", "false");
+        next.setThrowOnFailure(true);
+        configure(next);
+        try {
+            service.addConnector(next);
+        } catch (IllegalArgumentException e) {
+            service.removeConnector(next);
+            throw new ListenException("control", address, e);
+        }
+        service.removeConnector(previous);
     }
 
     public int port() {

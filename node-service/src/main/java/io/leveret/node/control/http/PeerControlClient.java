@@ -10,6 +10,7 @@ import io.leveret.model.control.SignedClient;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.PeerHosts;
 import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -69,7 +70,7 @@ public final class PeerControlClient {
     private CompletionStage<PeerControlResponse> send(
             String target, String address, String method, String path, byte[] body) {
         return client.sendAsync(
-                        ControlRequest.of(address, method, "/control" + path, body, timeout)
+                        ControlRequest.of(PeerHosts.rewrite(address), method, "/control" + path, body, timeout)
                                 .withHeaders(VIA_NODE),
                         transport)
                 .thenApply(response -> new PeerControlResponse(

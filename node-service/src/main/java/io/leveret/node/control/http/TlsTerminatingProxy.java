@@ -40,6 +40,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
     private final InetSocketAddress backend;
     private final TlsMaterial tls;
     private final EventLoops loop;
+    private Channel serverChannel;
     private int connectionCount;
 
     /** @throws IllegalStateException if the port is in use */
@@ -48,6 +49,22 @@ public final class TlsTerminatingProxy implements AutoCloseable {
         this.backend = backend;
         this.tls = tls;
         this.loop = new EventLoops(1, onFault);
+        try {
+            this.serverChannel = bind(address);
+        } catch (ListenException e) {
+            loop.close();
+            throw e;
+        }
+    }
+
+    /** Moves the port, or throws {@link ListenException} and keeps the current one. Not thread-safe. */
+    public void rebind(InetSocketAddress address) {
+        Channel previous = serverChannel;
+        serverChannel = bind(address);
+        previous.close();
+    }
+
+    private Channel bind(InetSocketAddress address) {
         ChannelFuture bindFuture = new ServerBootstrap()
                 .group(loop.group())
                 .channel(EventLoops.serverChannelType())
@@ -62,9 +79,9 @@ public final class TlsTerminatingProxy implements AutoCloseable {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bindFuture.isSuccess()) {
-            loop.close();
             throw new ListenException("control", address, bindFuture.cause());
         }
+        return bindFuture.channel();
     }
 
     private void onAccepted(Channel client) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +43,26 @@ record PeerPortChecker(
 
     /** Probes all ports in parallel. Completes within a few seconds. */
     CompletableFuture<List<UnreachablePorts>> check(PeerControlClient client) {
+        return check(client, /* isJoining= */ false);
+    }
+
+    /** Probes a node that runs a {@link JoinCheck}. Its broker is stopped, so only its control port speaks TLS. */
+    CompletableFuture<List<UnreachablePorts>> checkJoining(PeerControlClient client) {
+        return check(client, /* isJoining= */ true);
+    }
+
+    private CompletableFuture<List<UnreachablePorts>> check(PeerControlClient client, boolean isJoining) {
         Map<Port, CompletableFuture<PortProbe>> probes = new LinkedHashMap<>();
-        for (Port port : List.of(
-                new Port("link", peer.linkPort()),
-                new Port("Raft", peer.raftPort()),
-                new Port("Hazelcast", peer.hazelcastPort()),
-                new Port(CONTROL_API, peer.controlPort()))) {
-            TlsHandshakeProbe handshake = tls == null || !usesMutualTls(port)
+        List<Port> ports = Stream.of(
+                        new Port("link", peer.linkPort()),
+                        new Port("Raft", peer.raftPort()),
+                        new Port("Hazelcast", peer.hazelcastPort()),
+                        new Port(CONTROL_API, peer.controlPort()))
+                .filter(port -> !isJoining || port.port() != peer.hazelcastPort())
+                .toList();
+        for (Port port : ports) {
+            boolean hasTls = isJoining ? port.protocol().equals(CONTROL_API) : usesMutualTls(port);
+            TlsHandshakeProbe handshake = tls == null || !hasTls
                     ? null
                     : new TlsHandshakeProbe(tls, self.value(), peer.name().value(), peer.host());
             probes.put(
@@ -60,6 +74,8 @@ record PeerPortChecker(
                 .thenCompose(address -> client.request(address, "GET", "/node/process", new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(PeerPortChecker::parseResponse)
+                // A joining node holds its ports open, so its state does not explain a refused connection.
+                .thenApply(result -> isJoining ? new ApiResult(result.error, result.hasTls, "") : result)
                 .exceptionally(PeerPortChecker::failedResult);
         return CompletableFuture.allOf(probes.values().toArray(CompletableFuture<?>[]::new))
                 .thenCombine(reply, (ignored, result) -> groupByReason(probes, result));

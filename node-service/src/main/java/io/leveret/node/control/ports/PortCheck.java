@@ -1,6 +1,7 @@
 package io.leveret.node.control.ports;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
@@ -40,10 +41,18 @@ public final class PortCheck {
 
     public void addTo(Routes routes) {
         routes.addForOperator("GET", LOCAL_CHECK_PATH, request -> HandlerResponse.ok(checkFromThisNode(peers(request))))
+                .addForOperator("GET", JoinCheck.PATH, this::checkJoiningNode)
                 .addForOperator(
                         "GET",
                         "node/process/unreachable-ports/all",
                         request -> HandlerResponse.ok(checkFromAllNodes()));
+    }
+
+    private HandlerResponse checkJoiningNode(ControlRequest request) {
+        MemberAddress joining = MemberAddress.parse(request.query().getOrDefault("member", ""));
+        NodeName self = new NodeName(node.memberControl().knownMembers().self().name());
+        return HandlerResponse.ok(
+                Await.result(new PeerPortChecker(self, joining, tls.material()).checkJoining(client)));
     }
 
     /** Returns the peers named in the "peers" query parameter, or all. Lets a caller skip hosts known to be down. */

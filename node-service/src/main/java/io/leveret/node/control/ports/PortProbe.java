@@ -2,6 +2,7 @@ package io.leveret.node.control.ports;
 
 import io.leveret.model.Causes;
 import io.leveret.node.runtime.BlockingThread;
+import io.leveret.node.runtime.PeerHosts;
 import io.leveret.node.tls.TlsHandshakeProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ record PortProbe(Kind kind, String reason) {
     static CompletableFuture<PortProbe> start(String host, int port, @Nullable TlsHandshakeProbe handshake) {
         CompletableFuture<PortProbe> result = new CompletableFuture<>();
         try (BlockingThread thread = new BlockingThread("port-probe", result::completeExceptionally)) {
-            thread.execute(() -> result.complete(connect(new InetSocketAddress(host, port), handshake)));
+            thread.execute(() -> result.complete(connect(PeerHosts.resolve(host, port), handshake)));
         }
         return result;
     }

@@ -8,6 +8,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.Values;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.QueueAction;
+import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.MajorityReport;
@@ -31,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 /** Client for the requests that a node sends to other nodes when it joins or leaves a cluster. Thread-safe. */
 public final class DiscoveryClient {
     public static final String PATH = "node/process/cluster";
+    public static final String ADDRESSES_PATH = "node/process/addresses";
     /** Request timeout. Kept short, so that one frozen node does not hold up a query of all nodes. */
     private static final long TIMEOUT_SECONDS = 5;
 
@@ -43,6 +45,10 @@ public final class DiscoveryClient {
 
     public DiscoveryClient(PeerControlClient peers) {
         this.peers = peers;
+    }
+
+    public PeerControlClient controlClient() {
+        return peers;
     }
 
     /** JSON form of a discovery response, with the enabled feature flags. Release 0.2.0 sends no flags. */
@@ -119,6 +125,18 @@ public final class DiscoveryClient {
                                 ? Json.convert(Json.parse(response.body()), PeerStartupReport.class)
                                 : PeerStartupReport.placeholder(clusterId)))
                 .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Sends an announcement, unless it is null, and fetches the peer's. Empty if the peer refuses, as 1.2.0 does. */
+    public CompletableFuture<Optional<AddressAnnouncement>> exchangeAddresses(
+            String peer, @Nullable AddressAnnouncement announcement) {
+        byte[] body = announcement == null ? new byte[0] : Json.toBytes(announcement);
+        return CompletableFuture.completedFuture(peer)
+                .thenCompose(address -> peers.request(address, "POST", "/" + ADDRESSES_PATH, body))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(response -> Optional.of(response)
+                        .filter(reply -> reply.status() == HttpServletResponse.SC_OK)
+                        .map(reply -> Json.convert(Json.parse(reply.body()), AddressAnnouncement.class)));
     }
 
     /** Runs sync_queue on the given node. Completes within a few seconds, and never exceptionally. */

@@ -2,6 +2,7 @@ package io.leveret.node.control.spi;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public interface MemberControl {
     /** Returns this node's name, cluster id and members. Throws if it is neither in a cluster nor joining one. */
     DiscoveryResponse discoveryResponse();
+
+    /** Records a peer's announcement, unless it is null, and returns this node's. Works in any state. */
+    AddressAnnouncement exchangeAddresses(@Nullable AddressAnnouncement announcement);
 
     /** Returns the cluster members as this node sees them. Works even if the broker is not running. */
     KnownMembers knownMembers();
@@ -44,7 +48,8 @@ public interface MemberControl {
 
     /**
      * Resets this node, so that its next start joins the cluster of the node at the control address (host:port). Does
-     * nothing and returns empty if already a member. Throws like {@link #reset}, or if that node does not respond.
+     * nothing and returns empty if already a member. Throws like {@link #reset}, or, before any change, if that node
+     * does not respond or this node and a running member cannot reach each other.
      */
     Optional<ResetResult> join(String controlAddress, ResetMode mode);
 

@@ -1,7 +1,9 @@
 package io.leveret.node.server.lifecycle;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.features.FeatureFile;
@@ -16,11 +18,13 @@ import io.leveret.node.cluster.raft.NodeRenamer;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.control.ports.JoinCheck;
 import io.leveret.node.control.spi.KnownMembers;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +77,8 @@ public final class MemberCommands implements MemberControl {
     private final DataDirectoryReset directoryReset;
     private final DataDirectoryCheck directoryCheck;
     private final DataDirectory dataDir;
+    private final PeerAddressManager peerAddresses;
+    private final @Nullable TlsMaterial tls;
     private final NodeClock clock = new SystemClock();
 
     public MemberCommands(
@@ -82,7 +88,8 @@ public final class MemberCommands implements MemberControl {
             ProcessState state,
             ClusterJoin clusterJoin,
             DataDirectoryReset directoryReset,
-            DataDirectoryCheck directoryCheck) {
+            DataDirectoryCheck directoryCheck,
+            @Nullable TlsMaterial tls) {
         this.config = config;
         this.version = version;
         this.host = host;
@@ -91,6 +98,17 @@ public final class MemberCommands implements MemberControl {
         this.directoryReset = directoryReset;
         this.directoryCheck = directoryCheck;
         this.dataDir = new DataDirectory(config.dataDirectory(), null);
+        this.peerAddresses = new PeerAddressManager(config, clusterJoin, clock);
+        this.tls = config.tls() != null && config.tls().isClusterTls() ? tls : null;
+    }
+
+    public PeerAddressManager peerAddresses() {
+        return peerAddresses;
+    }
+
+    @Override
+    public AddressAnnouncement exchangeAddresses(@Nullable AddressAnnouncement announcement) {
+        return peerAddresses.exchange(announcement);
     }
 
     /** See {@code NodeControl.forceBoot}. */
@@ -265,10 +283,27 @@ public final class MemberCommands implements MemberControl {
             if (clusterJoin.isMemberOf(cluster)) {
                 return Optional.empty();
             }
+            requireConnectivity(controlAddress, cluster);
             ResetResult result = reset(mode);
             dataDir.runWithLock(() -> clusterJoin.enter(cluster, true));
             return Optional.of(result);
         });
+    }
+
+    private void requireConnectivity(String seed, Roster cluster) throws IOException, InterruptedException {
+        List<MemberAddress> members = cluster.without(config.nodeName()).members();
+        peerAddresses.setJoinTargets(members);
+        try {
+            new JoinCheck(
+                            config.self(),
+                            config.clusterInterface(),
+                            clusterJoin.majorityFinder().client().controlClient(),
+                            tls,
+                            clock)
+                    .await(seed, members, CONTACT_TIMEOUT);
+        } finally {
+            peerAddresses.setJoinTargets(List.of());
+        }
     }
 
     @Override

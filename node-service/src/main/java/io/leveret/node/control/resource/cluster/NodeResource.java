@@ -4,6 +4,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -46,6 +47,7 @@ public final class NodeResource {
                         request -> handlePeerQuery(request, MemberControl::majorityReport))
                 .addForOperator("GET", "node/process/opinion/{node}", this::peerReport)
                 .add("GET", DiscoveryClient.PATH, this::handleDiscovery)
+                .addForOperator("POST", DiscoveryClient.ADDRESSES_PATH, this::exchangeAddresses)
                 .add("POST", "node/process/reset", request -> reset(resetMode(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.ResetMode.FORCED))
                 .add("POST", "node/process/join_cluster", this::join)
@@ -95,6 +97,11 @@ public final class NodeResource {
                     member == null ? local : discoverMember(member, local.members()),
                     resources.node().memberControl().requiredFeatures()));
         });
+    }
+
+    private HandlerResponse exchangeAddresses(ControlRequest request) {
+        AddressAnnouncement announcement = request.json().isEmpty() ? null : request.json(AddressAnnouncement.class);
+        return HandlerResponse.ok(resources.node().memberControl().exchangeAddresses(announcement));
     }
 
     private DiscoveryResponse discoverMember(String member, List<MemberAddress> members) {
