@@ -35,7 +35,7 @@ jobs:
             17
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: JAVA25_HOME="$JAVA_HOME_25_X64" JAVA_25_HOME="$JAVA_HOME_25_X64" .ci/run
+      - run: JAVA25_HOME="$JAVA_HOME_25_X64" .ci/run
 
   # The README's commands, as a user other than root.
   readme:
@@ -87,6 +87,6 @@ jobs:
       # Git refuses to clone a repository of another user.
       - run: sudo -n chown -R root "$GITHUB_WORKSPACE"
       # The tests install packages, create namespaces, mount file systems and start a container engine.
-      - run: sudo -n -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" JAVA25_HOME="$JAVA_HOME_25_X64" JAVA_25_HOME="$JAVA_HOME_25_X64" .ci/run all
+      - run: sudo -n -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" JAVA25_HOME="$JAVA_HOME_25_X64" .ci/run all
       - if: always()
         run: sudo -n chown -R "$(id -u):$(id -g)" "$GITHUB_WORKSPACE"
