@@ -39,7 +39,10 @@ class SlowMirrorTest {
             SerialExecutor link = cluster.link("b", "a").executor();
             for (String each : List.of("q0", "q1")) {
                 cluster.declare(each, "a", "b");
-                cluster.awaitHeld(0, each, "b");
+                // Complete the handshake. Each Hello still in flight would make the leader resend its unacked events,
+                // which the stalled mirror keeps in the link's window.
+                cluster.node("a").publisher(each, 0).publish(1, "first", true);
+                cluster.awaitHeld(1, each, "b");
             }
             String slow = replica(cluster, "q0").executor().loop() == link ? "q1" : "q0";
             String other = slow.equals("q0") ? "q1" : "q0";
@@ -55,7 +58,7 @@ class SlowMirrorTest {
                     toSlow.publishOne(new Message("", slow, new byte[] {0x10, 0, 1}, new byte[LARGE], false));
                 }
             });
-            await().until(() -> cluster.held("a", slow) > 0);
+            await().until(() -> cluster.held("a", slow) > 1);
             TestPublisher toOther = cluster.node("a").publisher(other, 1);
             toOther.publish(1000, "o", true);
             await().until(() -> toOther.confirmed.size() == 1000 && consumer.deliveries.size() == 10);
@@ -72,7 +75,7 @@ class SlowMirrorTest {
                     .until(() -> toSlow.confirmed.size() + toSlow.refused.size() == COUNT);
             assertThat(toSlow.refused).isEmpty();
             cluster.awaitInSync(slow, "a", "b");
-            cluster.awaitHeld(COUNT, slow, "a", "b");
+            cluster.awaitHeld(COUNT + 1, slow, "a", "b");
             assertThat(consumer.deliveries).hasSize(10).noneMatch(TestSubscriber.Delivery::isRedelivered);
             assertThat(cluster.link("a", "b")).isSameAs(before);
         } finally {
