@@ -14,10 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link RequeueState} of each requeued message of a queue. Stored in blocks of 64 consecutive ids, which take 16
- * bytes per message, plus about 110 per block. Deterministic. Owned by the queue's executor.
+ * The {@link RequeueState} of each requeued message of a queue. Stored in blocks of 64 consecutive ids, which take 16 to
+ * 20 bytes per message, plus about 110 per block. Deterministic. Owned by the queue's executor.
  */
 final class RequeueCounts {
     private static final int BLOCK_IDS = Long.SIZE;
@@ -27,11 +28,16 @@ final class RequeueCounts {
 
     private boolean hasDueTimes;
 
+    /** The block that was found last, and its key. Saves the lookup for consecutive ids. */
+    private @Nullable Block cachedBlock;
+
+    private MessageId cachedKey = MessageId.ZERO;
+
     private static final class Block {
         /** Has a bit for each id with a state. */
         long mask;
 
-        /** The count and the due time for each bit of the mask. */
+        /** The count and the due time for each bit of the mask, and up to a quarter of spare capacity. */
         long[] values = {};
 
         int offset(int bit) {
@@ -49,9 +55,12 @@ final class RequeueCounts {
         void set(int bit, RequeueState state) {
             int offset = offset(bit);
             if (!has(bit)) {
+                int used = 2 * Long.bitCount(mask);
+                if (used == values.length) {
+                    values = Arrays.copyOf(values, Math.min(2 * BLOCK_IDS, used + 2 + used / 8 * 2));
+                }
+                System.arraycopy(values, offset, values, offset + 2, used - offset);
                 mask |= 1L << bit;
-                values = Arrays.copyOf(values, values.length + 2);
-                System.arraycopy(values, offset, values, offset + 2, values.length - offset - 2);
             }
             values[offset] = state.count();
             values[offset + 1] = state.dueAtMillis();
@@ -91,13 +100,26 @@ final class RequeueCounts {
         return hasDueTimes;
     }
 
+    private @Nullable Block findBlock(long epoch, long index) {
+        if (cachedBlock == null || cachedKey.epoch() != epoch || cachedKey.index() != index - bit(index)) {
+            cachedKey = blockId(epoch, index);
+            cachedBlock = blocks.get(cachedKey);
+        }
+        return cachedBlock;
+    }
+
     RequeueState get(long epoch, long index) {
-        Block block = blocks.isEmpty() ? null : blocks.get(blockId(epoch, index));
+        Block block = blocks.isEmpty() ? null : findBlock(epoch, index);
         return block != null && block.has(bit(index)) ? block.get(bit(index)) : RequeueState.NONE;
     }
 
     void set(long epoch, long index, RequeueState state) {
-        blocks.computeIfAbsent(blockId(epoch, index), id -> new Block()).set(bit(index), state);
+        Block block = findBlock(epoch, index);
+        if (block == null) {
+            block = new Block();
+            blocks.put(blockId(epoch, index), block);
+        }
+        block.set(bit(index), state);
         hasDueTimes |= state.dueAtMillis() != RequeueState.NOT_DELAYED;
     }
 
@@ -154,6 +176,7 @@ final class RequeueCounts {
             }
             if (retained == 0) {
                 entries.remove();
+                cachedBlock = null;
             } else if (retained != block.mask) {
                 block.retain(retained);
             }
