@@ -35,9 +35,10 @@ public final class Programs {
     private static String prepared(Path checkout, String module) throws IOException {
         Path packaged = packaged(checkout, module);
         boolean isAdmin = module.equals("admin-ui");
-        // An archive takes as long as ten starts save. An earlier release does not start so often, and the admin only
-        // in the longer tiers.
-        boolean hasArchive = checkout.equals(BrokerCluster.HOME) && (!isAdmin || Boolean.getBoolean("admin.cds"));
+        // An archive takes as long as ten starts save. Neither the short tests nor an earlier release start so often,
+        // and the admin only in the longest tier.
+        boolean hasArchive = checkout.equals(BrokerCluster.HOME)
+                && (isAdmin ? Boolean.getBoolean("admin.cds") : !"short".equals(System.getProperty("selection")));
         String prepare = isAdmin ? "bin/prepare-admin" : "bin/prepare-node";
         Path directory = packaged.resolveSibling(hasArchive ? "prepared" : "unpacked");
         Path jar = directory.resolve(module + ".jar");
@@ -51,7 +52,7 @@ public final class Programs {
                 assertThat(hasArchive ? directory.resolve(module + ".stamp") : jar)
                         .as(output)
                         .exists();
-                if (hasArchive && !isAdmin) {
+                if (checkout.equals(BrokerCluster.HOME) && !isAdmin) {
                     // Otherwise the first command writes the CLI's archive, which a test's timeout does not allow for.
                     run(checkout.resolve("bin/leveretctl").toString(), "--prepare");
                 }
