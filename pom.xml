@@ -93,6 +93,9 @@
     <jacoco.version>0.8.16</jacoco.version>
     <!-- Which tests run: see test-plan.txt in test-support. -->
     <selection>short</selection>
+    <!-- No test runs long enough to repay C2. Huge pages save page faults on Linux, and are unknown elsewhere.
+         Java's HTTP server, which stands in for other services, otherwise delays each response by 40 ms. -->
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UseTransparentHugePages -Dsun.net.httpserver.nodelay=true</argLine>
   </properties>
 
   <dependencyManagement>
@@ -208,15 +211,7 @@
             <configuration>
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StreamResourceLeak:ERROR -Xep:Finally:ERROR -Xep:UnusedVariable:ERROR -Xep:ReferenceEquality:ERROR -Xep:ByteBufferBackingArray:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:WaitNotInLoop:ERROR -Xep:OperatorPrecedence:ERROR</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-              </annotationProcessorPaths>
             </configuration>
           </execution>
         </executions>
@@ -249,21 +244,15 @@
             <importOrder/>
           </java>
         </configuration>
-        <executions>
-          <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- The fast inner loop: no bug checks, no formatting, no style. -->
-      <id>quick</id>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
-      </properties>
+      <!-- The static checks of the gate. They depend on javac's warnings and internals, which change with each JDK, so a
+           user's build omits them. Checkstyle is in config/pom.xml. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
@@ -273,15 +262,32 @@
               <execution>
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"><arg>-Xlint:all,-processing,-serial</arg></compilerArgs>
-                  <annotationProcessorPaths combine.self="override"/>
+                  <compilerArgs combine.children="append">
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StreamResourceLeak:ERROR -Xep:Finally:ERROR -Xep:UnusedVariable:ERROR -Xep:ReferenceEquality:ERROR -Xep:ByteBufferBackingArray:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:WaitNotInLoop:ERROR -Xep:OperatorPrecedence:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                    <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
                 </configuration>
               </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
             </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
+    <!-- Has no effect. Kept for existing commands. -->
+    <profile><id>quick</id></profile>
 
     <profile>
       <!-- Writes each module's unit test coverage to target/site/jacoco. No minimum is enforced. -->

@@ -8,11 +8,6 @@
     <version>1.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>admin-ui</artifactId>
-  <properties>
-    <!-- Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms.
-         The tests end before the optimising compiler would pay. -->
-    <argLine>-Dsun.net.httpserver.nodelay=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

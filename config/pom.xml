@@ -27,10 +27,23 @@
           <includes>*/src/*/java/**/*.java,benchmarks/*.java,*/src/*/resources/**/*.properties</includes>
           <violationSeverity>error</violationSeverity>
         </configuration>
-        <executions>
-          <execution><id>style</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution><id>style</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -8,11 +8,6 @@
     <version>1.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>leveretctl</artifactId>
-  <properties>
-    <!-- The tests end before the optimising compiler would pay.
-         Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms. -->
-    <argLine>-Dsun.net.httpserver.nodelay=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -13,8 +13,6 @@
     <forkCount>4</forkCount>
     <!-- The same order on each machine. The many short classes of "broker" and "amqp" come last, so the processes end together. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <!-- No test runs long enough to repay C2. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>

@@ -8,10 +8,6 @@
     <version>1.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>shared-model</artifactId>
-  <properties>
-    <!-- No test runs long enough to repay C2. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

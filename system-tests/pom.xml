@@ -46,8 +46,6 @@
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
           </systemPropertyVariables>
-          <!-- The tests mostly wait for other processes, which need the cores more than C2 does here. -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <!-- So that the classes use the shared cluster in the same order on each machine. -->
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>

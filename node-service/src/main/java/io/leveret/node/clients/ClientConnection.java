@@ -55,6 +55,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
      * @param logPrefix precedes the connection's name in the log
      * @param drainTimeoutNanos the {@link DrainTimeout} for input that is still unprocessed when the client closes
      */
+    @SuppressWarnings("this-escape") // SendBuffer only stores the callbacks
     protected ClientConnection(
             Channel socket,
             Endpoints endpoints,
