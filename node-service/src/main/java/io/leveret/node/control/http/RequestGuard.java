@@ -73,10 +73,12 @@ public final class RequestGuard {
             }
             recordNonce(nonce, Long.MIN_VALUE);
         } else {
-            if (sentAtMillis <= evictedUntilMillis
-                    || Math.abs(clock.currentTimeMillis() - sentAtMillis) > ControlSignature.SKEW_MILLIS_MAX) {
+            if (Math.abs(clock.currentTimeMillis() - sentAtMillis) > ControlSignature.SKEW_MILLIS_MAX) {
                 throw unauthorized(
                         "the request is too old, or the clocks of the machines differ by more than a minute");
+            }
+            if (sentAtMillis <= evictedUntilMillis) {
+                throw unauthorized("the request may be too old, because this node's clock was set back." + " Upgrade the caller, or restart the node");
             }
             recordNonce(nonce, sentAtMillis);
         }
