@@ -28,10 +28,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The rabbitmqctl-compatible CLI for a Leveret cluster. Sends its requests to the control API of one node. */
 public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
+
+    /** The verbs that must never run on another node than the named one. */
+    private static final Set<String> NODE_CHANGING_VERBS =
+            Set.of("stop", "stop_app", "shutdown", "reset", "force_reset", "force_boot", "join_cluster", "drain");
 
     private final Map<String, String> env;
     private final Map<String, String> rawEnv;
@@ -158,7 +163,7 @@ public final class LeveretCtl {
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
                 namesToEscape);
         if (address.isPortAssumed(env)) {
-            client = client.locateOnHost();
+            client = client.locateOnHost(NODE_CHANGING_VERBS.contains(verb));
         }
         return new Invocation(program, parsed.positionals(), parsed.options(), client, out, err, env, rawEnv);
     }

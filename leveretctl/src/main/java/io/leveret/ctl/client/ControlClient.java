@@ -63,8 +63,10 @@ public final class ControlClient {
     /**
      * Returns a client for the named node if this address belongs to another member on the same host. Only one node of
      * a host has the default port, and a command for any other must not run there.
+     *
+     * @param isRequired whether to fail if the responder does not know that node, instead of using the responder
      */
-    public ControlClient locateOnHost() {
+    public ControlClient locateOnHost(boolean isRequired) {
         JsonNode cluster;
         try {
             cluster = request("GET", "/node/process/cluster", null).body();
@@ -75,12 +77,19 @@ public final class ControlClient {
         if (responder.equals(node()) || !responder.endsWith("@" + address.host())) {
             return this;
         }
-        return cluster.path("members").values().stream()
+        ControlClient located = cluster.path("members").values().stream()
                 .map(member -> MemberAddress.parse(member.asString("")))
                 .filter(member -> member.name().value().equals(node()))
                 .findFirst()
                 .map(member -> forNode(new NodeAddress(node(), address.host(), member.controlPort())))
-                .orElse(this);
+                .orElse(null);
+        if (located == null && isRequired) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "the node at " + address.host() + ":" + address.port() + " is " + responder + ", not " + node()
+                            + ". Correct the name, or set LEVERET_CONTROL to the node's host and control port");
+        }
+        return located == null ? this : located;
     }
 
     /** Returns the nodes whose share any response so far has lacked. */

@@ -62,14 +62,13 @@ public record NodeAddress(String node, String host, int port) {
         return new NodeAddress(node, host, localNode.isEmpty() ? conventionalPort(node) : DEFAULT_PORT);
     }
 
-    /** Whether this is a node of another host, whose port no setting gives. */
+    /** Whether no setting gives this node's port, so that another node of its host may have it. */
     public boolean isPortAssumed(Map<String, String> env) {
         return env.getOrDefault("LEVERET_CONTROL", "").isBlank()
                 && !host.equals(LOOPBACK)
                 && !node.equals(env.get("LEVERET_NODE_NAME"))
                 && members(env).stream()
-                        .noneMatch(member -> member.name().value().equals(node))
-                && PortRegistry.findOffset(env, node) == null;
+                        .noneMatch(member -> member.name().value().equals(node));
     }
 
     /** Returns host:port for use in a URL. */

@@ -1,6 +1,7 @@
 package io.leveret.system.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
@@ -24,6 +25,9 @@ class SingleHostClusterIT {
             start(machine, state, "bunny", 5673);
             machine.awaitLog("hare", "Server startup complete");
             machine.awaitLog("bunny", "Server startup complete");
+
+            assertThatThrownBy(() -> ctl(machine, otherHost, "-n", "absent" + AT_HOST, "stop_app"))
+                    .hasMessageContaining("LEVERET_CONTROL");
 
             ctl(machine, state, "-n", "bunny", "stop_app");
             ctl(machine, state, "-n", "bunny", "join_cluster", "hare" + AT_HOST);
