@@ -34,9 +34,23 @@ public final class PortRegistry {
     private static final int MAX_OFFSET = 8;
 
     private static final String MEMBERS = "LEVERET_INITIAL_MEMBERS";
-    private static final Pattern LINE = Pattern.compile("(?m)^(\\S+) (\\S+) (\\S+) ([0-8])$");
+    private static final Pattern LINE = Pattern.compile("(?m)^(\\S+) (\\S+) (\\S+) ([0-8]) ([0-9]{1,18}) (.*);$");
 
-    private record Entry(String node, String host, String amqpPort, int offset) {}
+    private record Entry(String node, String host, String amqpPort, int offset, long pid, String dataDir) {
+        Entry withOffset(int newOffset) {
+            return new Entry(node, host, amqpPort, newOffset, pid, dataDir);
+        }
+
+        /** Whether the node has no data and is not starting, as after a failed start or a removal. */
+        boolean isStale() {
+            return !StateDirectory.hasData(dataDir) && ProcessHandle.of(pid).isEmpty();
+        }
+
+        /** The line feed ends any line that a crash has cut off, and the semicolon marks this one as complete. */
+        String toLine() {
+            return "\n" + node + " " + host + " " + amqpPort + " " + offset + " " + pid + " " + dataDir + ";";
+        }
+    }
 
     private PortRegistry() {}
 
@@ -81,9 +95,7 @@ public final class PortRegistry {
             Map<String, Entry> entries = parse(content);
             Entry entry = assign(vars, entries, isPortInUse);
             if (!entry.equals(entries.get(entry.node()))) {
-                // The leading line feed ends any line that a crash has cut off.
-                String line = "\n" + entry.node() + " " + entry.host() + " " + entry.amqpPort() + " " + entry.offset();
-                file.write(line.getBytes(StandardCharsets.UTF_8));
+                file.write(entry.toLine().getBytes(StandardCharsets.UTF_8));
                 file.getFD().sync();
             }
             Map<String, String> result = new HashMap<>(vars);
@@ -98,23 +110,29 @@ public final class PortRegistry {
                 vars.getOrDefault("LEVERET_CLUSTER_INTERFACE", "127.0.0.1").strip();
         String amqpPort = vars.getOrDefault("LEVERET_AMQP_PORT", Integer.toString(AMQP_PORT))
                 .replaceAll("\\s", "");
-        boolean hasData = StateDirectory.hasData(vars.getOrDefault("LEVERET_DATA", ""));
+        String dataDir = Path.of(vars.getOrDefault("LEVERET_DATA", "").strip())
+                .toAbsolutePath()
+                .toString();
+        boolean hasData = StateDirectory.hasData(dataDir);
         Entry own = entries.get(node);
         if (own != null && hasData) {
-            return new Entry(node, host, amqpPort, own.offset());
+            return new Entry(node, host, amqpPort, own.offset(), own.pid(), dataDir);
         }
+        Entry entry = new Entry(node, host, amqpPort, 0, ProcessHandle.current().pid(), dataDir);
         Set<Integer> taken = new HashSet<>();
         for (Entry other : entries.values()) {
             if (other.host().equals(host) && !other.node().equals(node)) {
                 if (other.amqpPort().equals(amqpPort)) {
                     // The two cannot run together, so this node replaces the other, as after a rename.
-                    return new Entry(node, host, amqpPort, other.offset());
+                    return entry.withOffset(other.offset());
                 }
-                taken.add(other.offset());
+                if (!other.isStale()) {
+                    taken.add(other.offset());
+                }
             }
         }
         // Peers know a node with data from before the registry by the default ports.
-        return new Entry(node, host, amqpPort, hasData ? 0 : freeOffset(amqpPort, taken, isPortInUse));
+        return hasData ? entry : entry.withOffset(freeOffset(amqpPort, taken, isPortInUse));
     }
 
     private static int freeOffset(String amqpPort, Set<Integer> taken, IntPredicate isPortInUse) {
@@ -165,7 +183,13 @@ public final class PortRegistry {
         while (line.find()) {
             entries.put(
                     line.group(1),
-                    new Entry(line.group(1), line.group(2), line.group(3), Integer.parseInt(line.group(4))));
+                    new Entry(
+                            line.group(1),
+                            line.group(2),
+                            line.group(3),
+                            Integer.parseInt(line.group(4)),
+                            Long.parseLong(line.group(5)),
+                            line.group(6)));
         }
         return entries;
     }

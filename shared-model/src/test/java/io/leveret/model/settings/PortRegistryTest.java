@@ -82,6 +82,19 @@ class PortRegistryTest {
     }
 
     @Test
+    void stoppedNodeReservesItsOffsetOnlyWithData() throws IOException {
+        start("a", 5673);
+        Path registry = dir.resolve("mnesia/leveret-ports");
+        String pid = " 0 " + ProcessHandle.current().pid() + " ";
+        Files.writeString(registry, Files.readString(registry).replace(pid, " 0 " + Integer.MAX_VALUE + " "));
+        assertThat(start("b", 5672)).isZero();
+
+        Files.createFile(
+                Files.createDirectories(dir.resolve("mnesia/a@mq-leveret")).resolve("identity"));
+        assertThat(start("b", 5672)).isEqualTo(1);
+    }
+
+    @Test
     void refusesTenthNode() throws IOException {
         for (int i = 0; i < 9; i++) {
             assertThat(start("n" + i, 5672 + i)).isEqualTo(i);
