@@ -64,7 +64,7 @@ public final class PeerControlClient {
     /** Returns how far a node's clock was ahead of this node's at its last response, or null if that is unknown. */
     public @Nullable Long clockOffsetMillis(ClusterImage image, NodeName node) {
         MemberAddress address = image.addresses().get(node);
-        return address == null ? null : client.clockOffsets().get(address.control());
+        return address == null ? null : client.clockOffsets().get(PeerHosts.rewrite(address.control()));
     }
 
     private CompletionStage<PeerControlResponse> send(

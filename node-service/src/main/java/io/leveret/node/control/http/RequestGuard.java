@@ -78,7 +78,8 @@ public final class RequestGuard {
                         "the request is too old, or the clocks of the machines differ by more than a minute");
             }
             if (sentAtMillis <= evictedUntilMillis) {
-                throw unauthorized("the request may be too old, because this node's clock was set back." + " Upgrade the caller, or restart the node");
+                throw unauthorized("the request may be too old, because this node's clock was set back."
+                        + " Upgrade the caller, or restart the node");
             }
             recordNonce(nonce, sentAtMillis);
         }
