@@ -9,6 +9,7 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.settings.LocalHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +102,8 @@ final class ProcessVerbs {
         JsonNode runtime = call.client().get("/node/runtime");
         String host = runtime.path("host").asString("");
         // In containers all nodes have the same pid, so without this check the wrong node would be stopped.
-        if (!host.equals(RabbitMqSettings.hostName())) {
+        // A node before 1.3.0 reports localhost if its host name does not resolve.
+        if (!host.equals(LocalHost.lookUp().name()) && !host.equals(RabbitMqSettings.hostName())) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
         }

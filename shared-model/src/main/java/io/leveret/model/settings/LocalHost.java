@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /** This machine's host name, and whether it resolved. */
-record LocalHost(String name, boolean isResolvable) {
+public record LocalHost(String name, boolean isResolvable) {
     /** Blocks for a DNS lookup. */
-    static LocalHost lookUp() {
+    public static LocalHost lookUp() {
         try {
             return new LocalHost(InetAddress.getLocalHost().getHostName(), true);
         } catch (UnknownHostException e) {

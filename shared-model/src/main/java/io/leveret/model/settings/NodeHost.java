@@ -20,6 +20,9 @@ public record NodeHost(String name, Optional<String> warning) {
     private static final String FALLBACK = "localhost";
     private static final String DATA_VARIABLE = "LEVERET_DATA";
 
+    /** The node's data directory, which the packages' launcher passes to the admin. */
+    private static final String NODE_DATA_VARIABLE = "_LEVERET_NODE_DATA";
+
     public static NodeHost select(Map<String, String> env) {
         return select(env, LocalHost.lookUp());
     }
@@ -27,7 +30,8 @@ public record NodeHost(String name, Optional<String> warning) {
     /** Like {@link #select}, for an environment whose data directory may be the admin's own. */
     public static NodeHost selectForAdmin(Map<String, String> env) {
         Map<String, String> nodeEnv = new HashMap<>(env);
-        nodeEnv.computeIfPresent(DATA_VARIABLE, (key, dir) -> StateDirectory.hasData(dir) ? dir : null);
+        String dir = env.getOrDefault(NODE_DATA_VARIABLE, env.get(DATA_VARIABLE));
+        nodeEnv.compute(DATA_VARIABLE, (key, old) -> dir != null && StateDirectory.hasData(dir) ? dir : null);
         return select(nodeEnv);
     }
 
@@ -37,7 +41,8 @@ public record NodeHost(String name, Optional<String> warning) {
         boolean sharesDirectory = regular.dataDir().equals(fallback.dataDir());
         boolean isRegular = sharesDirectory
                 ? regular.node().equals(fallback.node()) || regular.isOwner()
-                : Files.exists(Path.of(regular.dataDir()));
+                : StateDirectory.hasData(regular.dataDir())
+                        || (Files.exists(Path.of(regular.dataDir())) && !StateDirectory.hasData(fallback.dataDir()));
         if (isRegular) {
             return new NodeHost(host.name(), Optional.empty());
         }

@@ -84,9 +84,10 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return collect(env, host, new SettingsReport()).environment();
     }
 
-    /** Returns this machine's host name, whether or not it resolves. A node is named after {@link NodeHost}. */
+    /** Returns this machine's host name, or {@code localhost} if it does not resolve. See also {@link NodeHost}. */
     public static String hostName() {
-        return LocalHost.lookUp().name();
+        LocalHost host = LocalHost.lookUp();
+        return host.isResolvable() ? host.name() : "localhost";
     }
 
     private static RabbitMqSettings collect(Map<String, String> env, String host, SettingsReport report) {

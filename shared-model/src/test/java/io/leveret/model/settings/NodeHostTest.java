@@ -71,6 +71,26 @@ class NodeHostTest {
     }
 
     @Test
+    void emptyDirectoryDoesNotHideData() throws IOException {
+        storeData("localhost");
+        Files.createDirectories(state.resolve("mnesia/rabbit@mq1-leveret"));
+
+        assertThat(select(true).name()).isEqualTo("localhost");
+    }
+
+    @Test
+    void packagedAdminFindsDataOfItsNode() throws IOException {
+        Path node = state.resolve("node");
+        String name = "rabbit@localhost";
+        Files.writeString(
+                Files.createDirectories(node.resolve("metadata")).resolve("owner"), (char) name.length() + name);
+        Files.createFile(node.resolve("identity"));
+        env.putAll(Map.of("LEVERET_DATA", state.toString(), "_LEVERET_NODE_DATA", node.toString()));
+
+        assertThat(NodeHost.selectForAdmin(env).name()).startsWith("localhost");
+    }
+
+    @Test
     void adminFindsDataOfItsNode() throws IOException {
         storeData("localhost");
         env.put("LEVERET_DATA", state.toString());

@@ -2,7 +2,7 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Values;
-import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.model.settings.LocalHost;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -104,7 +104,7 @@ public final class DiagnosticsResource {
     private static HandlerResponse runtime() {
         return HandlerResponse.ok(new RuntimeInfo(
                 ProcessHandle.current().pid(),
-                RabbitMqSettings.hostName(),
+                LocalHost.lookUp().name(),
                 NodeLog.location(),
                 ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .map(SettingsRedactor::redactOption)
