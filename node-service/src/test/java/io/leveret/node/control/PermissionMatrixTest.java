@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The permissions that every operation takes, over the control API and over AMQP. Each row is tried with exactly its
  * permissions, and then without each of them. External backends give them to a user whose internal namesake may do everything.
  */
-class RightsMatrixTest {
+class PermissionMatrixTest {
     private static final String USER = ExternalUsers.USER;
     private static final String KEY = "a.b";
     private static final Set<String> EVERYTHING =
