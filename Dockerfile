@@ -2,7 +2,7 @@
 # It uses no BuildKit features, so that the Docker of Debian 12 can build it.
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /src
-ENV BUILD="mvn -B -ntp -Pquick -Dmaven.test.skip -pl node-service,admin-ui,leveretctl,deploy/legal -am package"
+ENV BUILD="mvn -B -ntp -Dmaven.test.skip -pl node-service,admin-ui,leveretctl,deploy/legal -am package"
 
 # A build without sources downloads all libraries and plugins. Its layer is kept until a pom changes.
 COPY pom.xml ./

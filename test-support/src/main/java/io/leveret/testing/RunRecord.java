@@ -56,7 +56,7 @@ public final class RunRecord implements TestExecutionListener {
                 : "-pl %s -am verify -Dsurefire.failIfNoSpecifiedTests=false -Dtest=%s"
                         .formatted(Path.of("").toAbsolutePath().getFileName(), name);
         int optionsIndex = title.indexOf(" -D");
-        return "mvn -Pquick %s -D%s=%d%s"
+        return "mvn %s -D%s=%d%s"
                 .formatted(
                         selection,
                         SourceHash.PROPERTY,

@@ -51,7 +51,7 @@ class OverloadIT {
                 Overload load = new Overload(cluster)) {
             new Round(cluster, load, plan).run();
         } catch (Exception | AssertionError e) {
-            String command = "mvn -Pquick verify -Dit.test=OverloadIT#%s -Doverload.seed=%d -Doverload.rounds=1"
+            String command = "mvn verify -Dit.test=OverloadIT#%s -Doverload.seed=%d -Doverload.rounds=1"
                     .formatted(method, plan.seed());
             throw new AssertionError("%s%n%s%nRepeat it with: %s".formatted(e, plan, command), e);
         }
