@@ -119,6 +119,11 @@ public record Invocation(
         print(isJson() ? ControlClient.JSON.writeValueAsString(object) : message);
     }
 
+    /** Creates the JSON result of a successful command, to which the caller may add fields. */
+    public ObjectNode okResult() {
+        return ValueFormatter.newObject().put("result", "ok").put("node", node());
+    }
+
     /** Prints JSON on one line. */
     public void print(JsonNode json) {
         print(ControlClient.JSON.writeValueAsString(json));

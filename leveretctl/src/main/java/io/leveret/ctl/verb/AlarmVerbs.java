@@ -36,7 +36,7 @@ final class AlarmVerbs {
         JsonNode alarms = HealthVerbs.runCheck(call, "alarms").body().path("alarms");
         call.printInfo("Asking node " + call.node() + " to report any known resource alarms ...");
         if (call.isJson()) {
-            ObjectNode object = alarms.isEmpty() ? HealthVerbs.okResult(call) : findings(call, alarms);
+            ObjectNode object = alarms.isEmpty() ? call.okResult() : findings(call, alarms);
             object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODES.arrayNode());
             call.print(object);
         } else if (alarms.isEmpty()) {
@@ -55,12 +55,12 @@ final class AlarmVerbs {
             String text = String.join("\n", describeAll(alarms));
             throw call.checkFailure(isClusterWide ? text : "Error:\n" + text, findings(call, alarms));
         }
-        call.printResult(noAlarmsMessage(call, isClusterWide), HealthVerbs.okResult(call));
+        call.printResult(noAlarmsMessage(call, isClusterWide), call.okResult());
     }
 
     /** Builds the JSON result. Its field {@code global} lists the alarms of other nodes. */
     private static ObjectNode findings(Invocation call, JsonNode alarms) {
-        ObjectNode findings = HealthVerbs.okResult(call).put("message", "Node " + call.node() + " reported alarms");
+        ObjectNode findings = call.okResult().put("message", "Node " + call.node() + " reported alarms");
         ArrayNode local = findings.putArray("local");
         ArrayNode global = findings.putArray("global");
         alarms.forEach(alarm -> (alarm.path("node").asString("").equals(call.node()) ? local : global)

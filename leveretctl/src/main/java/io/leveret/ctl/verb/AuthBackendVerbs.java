@@ -134,7 +134,7 @@ final class AuthBackendVerbs {
                 "Checking the authentication backends of " + (allNodes ? "all nodes" : "node " + call.node()) + " ...");
         String lines =
                 backends.values().stream().map(AuthBackendVerbs::formatState).collect(Collectors.joining("\n"));
-        ObjectNode findings = HealthVerbs.okResult(call).set("backends", backends);
+        ObjectNode findings = call.okResult().set("backends", backends);
         if (backends.values().stream().anyMatch(backend -> backend.hasNonNull("fault"))) {
             throw call.checkFailure("Error:\n" + lines, findings);
         }

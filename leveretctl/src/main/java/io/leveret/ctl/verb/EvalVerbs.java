@@ -99,7 +99,7 @@ final class EvalVerbs {
             throw CtlException.error(CtlException.USAGE, "syntax error: an expression must end with a full stop");
         }
         ErlangTerm value = evaluate(call, expression);
-        call.printResult(value.text(), HealthVerbs.okResult(call).set("value", value.json()));
+        call.printResult(value.text(), call.okResult().set("value", value.json()));
     }
 
     private static ErlangTerm evaluate(Invocation call, ErlangExpression expression) {

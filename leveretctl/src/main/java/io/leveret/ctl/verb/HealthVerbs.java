@@ -110,10 +110,6 @@ final class HealthVerbs {
                         HealthVerbs::version));
     }
 
-    static ObjectNode okResult(Invocation call) {
-        return ValueFormatter.newObject().put("result", "ok").put("node", call.node());
-    }
-
     static void printPassed(Invocation call, String progress, String message) {
         call.announce(progress);
         call.printResult(message, ValueFormatter.newObject().put("result", "ok"));
@@ -258,7 +254,7 @@ final class HealthVerbs {
         List<JsonNode> listeners = fetchListeners(call);
         call.printInfo("Asking node " + call.node() + " to report its protocol listeners ...");
         if (call.isJson()) {
-            ObjectNode json = okResult(call);
+            ObjectNode json = call.okResult();
             var list = json.putArray("listeners");
             listeners.forEach(listener -> list.add(ListenerFormatter.json(listener)));
             call.print(json);
@@ -279,13 +275,13 @@ final class HealthVerbs {
                     "No listener for port " + port + " is active on node " + call.node()
                             + ". Found listeners that use the following ports: "
                             + joinValues(response.body().path("ports")),
-                    okResult(call)
+                    call.okResult()
                             .put("missing", port)
                             .set("ports", response.body().path("ports")));
         }
         call.printResult(
                 "A listener for port " + port + " is running on node " + call.node() + ".",
-                okResult(call).put("port", port));
+                call.okResult().put("port", port));
     }
 
     private static void checkProtocol(Invocation call) {
@@ -298,13 +294,13 @@ final class HealthVerbs {
                     "Error:\nNo listener for protocol " + protocol + " is active on node " + call.node()
                             + ". Found listeners for the following protocols: "
                             + joinValues(response.body().path("protocols")),
-                    okResult(call)
+                    call.okResult()
                             .put("missing", protocol)
                             .set("protocols", response.body().path("protocols")));
         }
         call.printResult(
                 "A listener for protocol " + protocol + " is running on node " + call.node() + ".",
-                okResult(call).put("protocol", protocol));
+                call.okResult().put("protocol", protocol));
     }
 
     private static String joinValues(JsonNode list) {
@@ -364,7 +360,7 @@ final class HealthVerbs {
         JsonNode overview = call.client().get("/overview");
         call.printInfo("Asking node " + call.node() + " for its RabbitMQ version...");
         String version = overview.path("rabbitmq_version").asString("");
-        call.printResult(version, okResult(call).put("value", version));
+        call.printResult(version, call.okResult().put("value", version));
     }
 
     private static void memory(Invocation call) {

@@ -52,7 +52,7 @@ final class HelpVerbs {
         String productVersion =
                 Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
         String version = call.program().startsWith("rabbitmq") ? RabbitMq.VERSION : productVersion;
-        ObjectNode json = HealthVerbs.okResult(call);
+        ObjectNode json = call.okResult();
         json.putObject("value").put("version", version).put("product_version", productVersion);
         call.printResult(version, json);
     }

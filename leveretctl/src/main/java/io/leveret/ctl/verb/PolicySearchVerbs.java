@@ -71,7 +71,7 @@ final class PolicySearchVerbs {
         call.printInfo("Checking if cluster has any classic queue mirroring policy ...");
         if (policies.isEmpty() && operatorPolicies.isEmpty()) {
             call.printResult(
-                    "Cluster reported no policies that enable classic queue mirroring", HealthVerbs.okResult(call));
+                    "Cluster reported no policies that enable classic queue mirroring", call.okResult());
             return;
         }
         ObjectNode findings =
@@ -115,7 +115,7 @@ final class PolicySearchVerbs {
                 .sorted(PolicyVerbs.BY_PRIORITY.reversed())
                 .toList();
         if (call.isJson()) {
-            call.print(HealthVerbs.okResult(call)
+            call.print(call.okResult()
                     .set("policies", ValueFormatter.NODES.arrayNode().addAll(policies)));
         } else {
             PolicyVerbs.print(call, policies);

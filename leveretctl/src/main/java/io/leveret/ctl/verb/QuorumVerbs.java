@@ -86,7 +86,7 @@ final class QuorumVerbs {
                 .toList();
         call.printInfo("Checking if node " + call.node() + " runs promotable replicas of any queues ...");
         if (!lagging.isEmpty()) {
-            ObjectNode findings = HealthVerbs.okResult(call);
+            ObjectNode findings = call.okResult();
             ArrayNode queues = findings.putArray("queues");
             lagging.forEach(queue -> queues.addObject()
                     .put("name", queue.path("name").asString(""))
@@ -100,7 +100,7 @@ final class QuorumVerbs {
                     findings);
         }
         call.printResult(
-                "Node " + call.node() + " reported no queues with promotable replicas", HealthVerbs.okResult(call));
+                "Node " + call.node() + " reported no queues with promotable replicas", call.okResult());
     }
 
     private static void peek(Invocation call) {

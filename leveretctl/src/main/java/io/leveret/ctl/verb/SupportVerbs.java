@@ -197,7 +197,7 @@ final class SupportVerbs {
         }
         call.printResult(
                 String.join("\n", addresses),
-                HealthVerbs.okResult(call)
+                call.okResult()
                         .put("hostname", call.arg(0))
                         .put("address_family", family)
                         .set("addresses", ValueFormatter.toNode(addresses)));
