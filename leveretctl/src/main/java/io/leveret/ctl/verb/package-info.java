@@ -1,4 +1,4 @@
-/** The CLI commands (verbs), with one class per topic. {@link Verbs} lists them all. */
+/** The CLI commands (verbs), with a package per area and a class per topic. {@link Verbs} lists them all. */
 @NullMarked
 package io.leveret.ctl.verb;
 

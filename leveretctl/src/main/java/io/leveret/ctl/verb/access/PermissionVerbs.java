@@ -1,0 +1,199 @@
+package io.leveret.ctl.verb.access;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Response;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands for permissions and topic permissions. */
+public final class PermissionVerbs {
+    private static final List<String> COLUMNS_BY_USER = List.of("user", "configure", "write", "read");
+    private static final List<String> COLUMNS_BY_VHOST = List.of("vhost", "configure", "write", "read");
+    private static final List<String> TOPIC_COLUMNS_BY_USER = List.of("user", "exchange", "write", "read");
+    private static final List<String> TOPIC_COLUMNS_BY_VHOST = List.of("vhost", "exchange", "write", "read");
+
+    private static final Pattern INVALID_REGEX_ERROR = Pattern.compile(
+            "\\w+ '(.*)' should be a regular expression but is invalid:\\s*\\{\"(.*)\",\\s*(\\d+)\\}", Pattern.DOTALL);
+
+    private PermissionVerbs() {}
+
+    public static List<Verb> all() {
+        return Stream.concat(updateVerbs().stream(), listVerbs().stream()).toList();
+    }
+
+    private static List<Verb> listVerbs() {
+        return List.of(
+                Verb.of(
+                                "list_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists user permissions in a virtual host",
+                                call -> listForVhost(call, "permissions", "permissions", COLUMNS_BY_USER))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists topic permissions in a virtual host",
+                                call -> listForVhost(
+                                        call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_USER))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_user_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists permissions of a user across all virtual hosts",
+                                call -> listForUser(call, "permissions", "permissions", COLUMNS_BY_VHOST)
+                                        .printList())
+                        .withArguments("<username>"),
+                Verb.of(
+                                "list_user_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists user topic permissions",
+                                call -> listForUser(
+                                                call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_VHOST)
+                                        .printWithoutHeader())
+                        .withArguments("<username>"));
+    }
+
+    private static List<Verb> updateVerbs() {
+        return List.of(
+                Verb.of(
+                                "clear_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Revokes user permissions for a vhost",
+                                PermissionVerbs::clear)
+                        .withArguments("<username>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "clear_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Clears user topic permissions for a vhost or exchange",
+                                PermissionVerbs::clearTopic)
+                        .withArguments("<username> [<exchange>]", 1, 2)
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Sets user permissions for a vhost",
+                                PermissionVerbs::set)
+                        .withArguments("<username> <conf> <write> <read>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_permissions_globally",
+                                Group.ACCESS_CONTROL,
+                                "Sets user permissions for all existing vhosts",
+                                PermissionVerbs::setGlobally)
+                        .withArguments("<username> <conf> <write> <read>"),
+                Verb.of(
+                                "set_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Sets user topic permissions for an exchange",
+                                PermissionVerbs::setTopic)
+                        .withArguments("<username> <exchange> <write> <read>")
+                        .withOptions(Option.VHOST));
+    }
+
+    private static void checkUserExists(Invocation call) {
+        Response user = call.request("GET", PercentEncoding.path("users", call.arg(0)), null);
+        if (user.isMissing()) {
+            throw CtlException.error(CtlException.NO_USER, "User " + call.arg(0) + " does not exist");
+        }
+    }
+
+    /** Fails if the user or the vhost does not exist, with a different message and exit code for each case. */
+    private static void checkUserAndVhostExist(Invocation call) {
+        checkUserExists(call);
+        Response vhost = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null);
+        if (vhost.isMissing()) {
+            throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
+        }
+    }
+
+    private static void set(Invocation call) {
+        call.announce("Setting permissions for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+        putPermissions(call, call.vhost());
+    }
+
+    private static void setGlobally(Invocation call) {
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.printInfo("Setting permissions for user \"" + call.arg(0) + "\" in all virtual hosts ...");
+        checkUserExists(call);
+        vhosts.forEach(vhost -> putPermissions(call, vhost.path("name").asString("")));
+    }
+
+    private static void putPermissions(Invocation call, String vhost) {
+        ObjectNode body = ValueFormatter.newObject()
+                .put("configure", call.arg(1))
+                .put("write", call.arg(2))
+                .put("read", call.arg(3));
+        requireAccepted(call.request("PUT", PercentEncoding.path("permissions", vhost, call.arg(0)), body));
+    }
+
+    /** Throws on an error response. An invalid regex is reported in RabbitMQ's format, which scripts expect. */
+    private static void requireAccepted(Response response) {
+        Matcher matcher = INVALID_REGEX_ERROR.matcher(response.isOk() ? "" : response.reason());
+        if (matcher.matches()) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "{:invalid_regexp, '" + matcher.group(1) + "', {'" + matcher.group(2) + "', " + matcher.group(3)
+                            + "}}");
+        }
+        ControlClient.requireOk(response);
+    }
+
+    private static void setTopic(Invocation call) {
+        call.announce("Setting topic permissions on \"" + call.arg(1) + "\" for user \"" + call.arg(0)
+                + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+        ObjectNode body = ValueFormatter.newObject()
+                .put("exchange", call.arg(1))
+                .put("write", call.arg(2))
+                .put("read", call.arg(3));
+        requireAccepted(
+                call.request("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)), body));
+    }
+
+    private static void clear(Invocation call) {
+        call.announce("Clearing permissions for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+
+        call.request("DELETE", PercentEncoding.path("permissions", call.vhost(), call.arg(0)), null)
+                .requireOkOrMissing();
+    }
+
+    private static void clearTopic(Invocation call) {
+        call.client().get("/node");
+        boolean hasExchange = call.args().size() > 1;
+        call.printInfo("Clearing topic permissions " + (hasExchange ? "on \"" + call.arg(1) + "\" " : "")
+                + "for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+        String exchange = hasExchange ? PercentEncoding.path(call.arg(1)) : "";
+        call.request("DELETE", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)) + exchange, null)
+                .requireOkOrMissing();
+    }
+
+    private static void listForVhost(Invocation call, String kind, String label, List<String> columns) {
+        Response response = call.request("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
+        call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
+        new Listing(call, columns)
+                .addAll(response.bodyOrThrow(CtlException.noVhost(call.vhost())))
+                .printList();
+    }
+
+    private static Listing listForUser(Invocation call, String kind, String label, List<String> columns) {
+        Response response = call.request("GET", PercentEncoding.path("users", call.arg(0), kind), null);
+        call.printInfo("Listing " + label + " for user \"" + call.arg(0) + "\" ...");
+        return new Listing(call, columns).addAll(response.bodyOrThrow(UserVerbs.noSuchUser(call.arg(0))));
+    }
+}

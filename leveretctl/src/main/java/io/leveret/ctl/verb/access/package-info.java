@@ -1,0 +1,5 @@
+/** Commands for users, permissions and authentication. */
+@NullMarked
+package io.leveret.ctl.verb.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package io.leveret.ctl.verb.definition;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Response;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.IneffectiveSettings;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** Commands for the runtime parameters of vhosts and of the cluster. */
+public final class ParameterVerbs {
+
+    private ParameterVerbs() {}
+
+    public static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                                "clear_global_parameter",
+                                Group.PARAMETERS,
+                                "Clears a global runtime parameter",
+                                ParameterVerbs::clearGlobal)
+                        .withArguments("<name>"),
+                Verb.of("clear_parameter", Group.PARAMETERS, "Clears a runtime parameter", ParameterVerbs::clear)
+                        .withArguments("<component_name> <name>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                        "list_global_parameters",
+                        Group.PARAMETERS,
+                        "Lists global runtime parameters",
+                        ParameterVerbs::listGlobal),
+                Verb.of(
+                                "list_parameters",
+                                Group.PARAMETERS,
+                                "Lists runtime parameters for a virtual host",
+                                ParameterVerbs::list)
+                        .withOptions(Option.VHOST),
+                Verb.of("set_global_parameter", Group.PARAMETERS, "Sets a runtime parameter", ParameterVerbs::setGlobal)
+                        .withArguments("<name> <value>"),
+                Verb.of("set_parameter", Group.PARAMETERS, "Sets a runtime parameter", ParameterVerbs::set)
+                        .withArguments("<component_name> <name> <value>")
+                        .withOptions(Option.VHOST));
+    }
+
+    private static JsonNode valueBody(String json) {
+        return ValueFormatter.newObject().set("value", PolicyVerbs.parseJson(json));
+    }
+
+    private static void set(Invocation call) {
+        call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
+                + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
+        call.request(
+                        "PUT",
+                        PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)),
+                        valueBody(call.arg(2)))
+                .bodyOrThrow(CtlException.noVhost(call.vhost()));
+        IneffectiveSettings.checkComponent(call.arg(0)).ifPresent(call::warn);
+    }
+
+    private static void clear(Invocation call) {
+        call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
+                + "\" on vhost \"" + call.vhost() + "\" ...");
+        requireFound(call.request(
+                "DELETE", PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)), null));
+    }
+
+    private static void setGlobal(Invocation call) {
+        call.announce("Setting global runtime parameter \"" + call.arg(0) + "\" to \"" + call.arg(1) + "\" ...");
+        call.call("PUT", PercentEncoding.path("global-parameters", call.arg(0)), valueBody(call.arg(1)));
+    }
+
+    private static void clearGlobal(Invocation call) {
+        call.announce("Clearing global runtime parameter \"" + call.arg(0) + "\" ...");
+        requireFound(call.request("DELETE", PercentEncoding.path("global-parameters", call.arg(0)), null));
+    }
+
+    private static void requireFound(Response response) {
+        response.bodyOrThrow(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
+    }
+
+    private static void list(Invocation call) {
+        Response response = call.request("GET", "/parameters", null);
+        call.printInfo("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
+        VhostVerbs.checkExists(call);
+        Listing listing = new Listing(call, List.of("component", "name", "value"));
+        ControlClient.requireOk(response).body().values().stream()
+                .filter(param -> param.path("vhost").asString("").equals(call.vhost()))
+                .forEach(listing::addWithJsonValue);
+        listing.printList();
+    }
+
+    private static void listGlobal(Invocation call) {
+        JsonNode params = call.client().get("/global-parameters");
+        call.printInfo("Listing global runtime parameters ...");
+        Listing listing = new Listing(call, List.of("name", "value"));
+        params.forEach(listing::addWithJsonValue);
+        listing.printList();
+    }
+}

@@ -1,0 +1,207 @@
+package io.leveret.ctl.verb.definition;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Response;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.QuoteHint;
+import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.IneffectiveSettings;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands for policies and operator policies. */
+public final class PolicyVerbs {
+    private static final Option PRIORITY = Option.withValue(
+            "--priority",
+            "<priority>",
+            "Of the policies that match, the one with the highest priority applies (default: 0)");
+    private static final Option APPLY_TO = Option.withValue(
+            "--apply-to", "<apply-to>", "all (default), queues, classic_queues, quorum_queues or exchanges");
+    private static final Option DRY_RUN =
+            Option.flag("--dry-run", "Previews the effect on the queues, and changes nothing");
+    private static final List<String> COLUMNS =
+            List.of("vhost", "name", "pattern", "apply-to", "definition", "priority");
+
+    static final Comparator<JsonNode> BY_PRIORITY =
+            Comparator.comparing(policy -> policy.path("priority").asInt());
+
+    private PolicyVerbs() {}
+
+    public static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                                "clear_operator_policy",
+                                Group.POLICIES,
+                                "Clears an operator policy",
+                                call -> clear(call, "operator-policies", "operator policy"))
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST, DRY_RUN),
+                Verb.of(
+                                "clear_policy",
+                                Group.POLICIES,
+                                "Clears (removes) a policy",
+                                call -> clear(call, "policies", "policy"))
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST, DRY_RUN),
+                Verb.of(
+                                "list_operator_policies",
+                                Group.POLICIES,
+                                "Lists operator policy overrides for a virtual host",
+                                call -> list(call, "operator-policies", "operator policy overrides"))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_policies",
+                                Group.POLICIES,
+                                "Lists all policies in a virtual host",
+                                call -> list(call, "policies", "policies"))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_operator_policy",
+                                Group.POLICIES,
+                                "Sets an operator policy that overrides a subset of arguments in user policies",
+                                call -> set(call, "operator-policies", "operator policy override"))
+                        .withArguments("<name> <pattern> <definition>")
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN),
+                Verb.of(
+                                "set_policy",
+                                Group.POLICIES,
+                                "Sets or updates a policy",
+                                call -> set(call, "policies", "policy"))
+                        .withArguments("<name> <pattern> <definition>")
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
+    }
+
+    private static void set(Invocation call, String kind, String label) {
+        String priority = call.options().getOrDefault("priority", "0");
+        String definition = call.arg(2);
+        call.client().get("/node");
+        if (!call.has("dry-run")) {
+            call.printInfo("Setting " + label + " \"" + call.arg(0) + "\" for pattern \""
+                    + call.arg(1) + "\" to \"" + definition + "\" with priority \"" + priority
+                    + "\" for vhost \"" + call.vhost() + "\" ...");
+        }
+        ObjectNode body = ValueFormatter.newObject();
+        body.put("pattern", call.arg(1));
+        body.set("definition", parseJson(definition));
+        body.put("priority", Integer.parseInt(priority));
+        body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
+        Response preview = requestPreview(
+                call,
+                "POST",
+                PercentEncoding.path(kind, "preview"),
+                body.deepCopy().put("vhost", call.vhost()).put("name", call.arg(0)));
+        Response response = call.has("dry-run")
+                ? Objects.requireNonNull(preview)
+                : call.request("PUT", PercentEncoding.path(kind, call.vhost(), call.arg(0)), body);
+        if (response.isMissing()) {
+            throw CtlException.noVhost(call.vhost());
+        }
+        printResult(call, response, preview);
+        IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
+        warnAboutUnknownNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
+    }
+
+    /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */
+    private static @Nullable Response requestPreview(
+            Invocation call, String method, String path, @Nullable JsonNode body) {
+        try {
+            Response preview = call.request(method, path, body);
+            if (preview.status() >= 500 && !call.has("dry-run")) {
+                call.warn("the effect on mirrors is unknown, because the preview failed: " + preview.reason());
+            }
+            return preview;
+        } catch (CtlException e) {
+            if (call.has("dry-run") || e.status() != CtlException.TIMED_OUT) {
+                throw e;
+            }
+            call.warn("the effect on mirrors is unknown, because the preview timed out.");
+            return null;
+        }
+    }
+
+    private static void warnAboutUnknownNodes(Invocation call, JsonNode policyNodes) {
+        if (!policyNodes.isArray() || !call.isVerbose() || call.has("dry-run")) {
+            return;
+        }
+        List<String> members = call.client().get("/nodes").values().stream()
+                .map(node -> node.path("name").asString())
+                .toList();
+        policyNodes.values().stream()
+                .map(JsonNode::asString)
+                .filter(name -> !members.contains(name))
+                .forEach(name -> call.printInfo(
+                        "Warning: this cluster has no node " + name + ". It has " + String.join(", ", members)));
+    }
+
+    private static void printResult(Invocation call, Response response, @Nullable Response preview) {
+        JsonNode result = ControlClient.requireOk(response).body();
+        if (call.has("dry-run")) {
+            call.printInfo("Dry run: nothing was changed.");
+            call.printResult(PolicyPreviewFormatter.format(result), result);
+        } else if (preview != null) {
+            PolicyPreviewFormatter.warnings(preview.body()).forEach(call::warn);
+        }
+    }
+
+    public static JsonNode parseJson(String json) {
+        try {
+            return ControlClient.JSON.valueToTree(LenientJson.read(json));
+        } catch (NotJsonException e) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "JSON decoding error. Reason: " + e.getMessage() + QuoteHint.of(json));
+        }
+    }
+
+    private static void clear(Invocation call, String kind, String label) {
+        call.client().get("/node");
+        String path = PercentEncoding.path(kind, call.vhost(), call.arg(0));
+        Response preview = requestPreview(call, "GET", path + "/deletion", null);
+        Response response;
+        if (call.has("dry-run")) {
+            response = Objects.requireNonNull(preview);
+        } else {
+            call.printInfo("Clearing " + label + " \"" + call.arg(0) + "\" on vhost \"" + call.vhost() + "\" ...");
+            response = call.request("DELETE", path, null);
+        }
+        if (response.isMissing()) {
+            throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
+        }
+        printResult(call, response, preview);
+    }
+
+    private static void list(Invocation call, String kind, String label) {
+        Response response = call.request("GET", PercentEncoding.path(kind, call.vhost()), null);
+        call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
+        print(
+                call,
+                response.bodyOrThrow(CtlException.noVhost(call.vhost())).values().stream()
+                        .sorted(BY_PRIORITY)
+                        .toList());
+    }
+
+    static void print(Invocation call, List<JsonNode> policies) {
+        Listing listing = new Listing(call, COLUMNS);
+        policies.forEach(policy -> {
+            Map<String, JsonNode> row = new HashMap<>();
+            COLUMNS.forEach(column -> row.put(column, policy.path(column)));
+            row.put("definition", ValueFormatter.toNode(ValueFormatter.sortedJson(policy.path("definition"))));
+            listing.add(row);
+        });
+        listing.printList();
+    }
+}

@@ -1,0 +1,82 @@
+package io.leveret.ctl.verb.queue;
+
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.control.DiagnosisQuery;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The command that lists the queues whose flow of messages has a problem. */
+public final class DiagnosisVerbs {
+    private static final List<String> DEFAULT_COLUMNS = List.of("vhost", "name", "messages", "kind", "diagnosis");
+    private static final Set<String> COLUMNS =
+            Set.of("vhost", "name", "messages", "kind", "severity", "seconds", "diagnosis");
+
+    private DiagnosisVerbs() {}
+
+    public static List<Verb> all() {
+        return List.of(Verb.of(
+                        "list_diagnoses",
+                        Group.MONITORING,
+                        "Lists the queues whose messages are not flowing, worst first, in all vhosts or in one",
+                        DiagnosisVerbs::list)
+                .withColumns(COLUMNS)
+                .withOptions(Option.VHOST));
+    }
+
+    private static void list(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, DEFAULT_COLUMNS, COLUMNS);
+        JsonNode list = fetch(call);
+        call.printInfo(
+                "Listing diagnoses for " + (call.has("vhost") ? "vhost " + call.vhost() : "all vhosts") + " ...");
+        Listing listing = new Listing(call, columns);
+        for (JsonNode queue : list.path("queues")) {
+            Map<String, JsonNode> row = new HashMap<>();
+            columns.forEach(column -> row.put(column, value(queue, column)));
+            listing.add(row);
+        }
+        listing.printStream();
+        if (list.path("total").asLong(0) > list.path("queues").size()) {
+            call.warn("Only the worst of " + list.path("total").asLong(0) + " queues are listed");
+        }
+        List<String> unknown = list.path("unknown_nodes").values().stream()
+                .map(node -> node.asString(""))
+                .toList();
+        if (!unknown.isEmpty()) {
+            throw CtlException.error(
+                    CtlException.TIMED_OUT,
+                    "The queues on " + String.join(", ", unknown)
+                            + " are not diagnosed: the node did not respond, or runs a release before 1.2.0");
+        }
+    }
+
+    private static JsonNode fetch(Invocation call) {
+        ObjectNode query = ValueFormatter.newObject().put("limit", DiagnosisQuery.MAX_LIMIT);
+        if (call.has("vhost")) {
+            call.request("GET", PercentEncoding.path("vhosts", call.vhost()) + "?disable_stats=true", null)
+                    .bodyOrThrow(CtlException.noVhost(call.vhost()));
+            query.putArray("vhosts").add(call.vhost());
+        }
+        return call.request("POST", "/queue-list/diagnoses", query)
+                .bodyOrThrow(CtlException.error(
+                        CtlException.UNAVAILABLE, "Node " + call.node() + " cannot diagnose queues. Upgrade it first"));
+    }
+
+    private static JsonNode value(JsonNode queue, String column) {
+        return switch (column) {
+            case "diagnosis" -> queue.path("diagnosis").path("text");
+            case "kind", "severity", "seconds" -> queue.path("diagnosis").path(column);
+            default -> queue.path(column);
+        };
+    }
+}

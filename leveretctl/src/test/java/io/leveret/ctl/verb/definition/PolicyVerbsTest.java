@@ -1,0 +1,140 @@
+package io.leveret.ctl.verb.definition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests the commands for policies. */
+class PolicyVerbsTest extends CtlTest {
+
+    @Test
+    void setPolicyPrintsAMessage() {
+        answers.put("PUT /policies/%2F/p_queues", "201");
+        Run run = run(
+                "-n",
+                "rabbit1@localhost",
+                "set_policy",
+                "--priority",
+                "-5",
+                "--apply-to",
+                "queues",
+                "p_queues",
+                "^pq",
+                "{\"ha-mode\":\"all\"}");
+        assertThat(run)
+                .isEqualTo(new Run(
+                        0,
+                        "Setting policy \"p_queues\" for pattern \"^pq\" to \"{\"ha-mode\":\"all\"}\" with priority \"-5\""
+                                + " for vhost \"/\" ...\n",
+                        ""));
+        assertThat(requests)
+                .contains("PUT /policies/%2F/p_queues {\"pattern\":\"^pq\",\"definition\":{\"ha-mode\":\"all\"},"
+                        + "\"priority\":-5,\"apply-to\":\"queues\"}");
+        assertThat(run("set_policy", "-q", "p_queues", "^pq", "{\"ha-mode\":\"all\"}")
+                        .out())
+                .isEmpty();
+    }
+
+    @Test
+    void aKeyOrComponentWithoutEffectIsNamed() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("PUT /parameters/exchange-delete-in-progress/%2F/x", "201");
+        Run policy = run("set_policy", "p", ".*", "{\"delayed-retry-min\":5}");
+        Run parameter = run("set_parameter", "exchange-delete-in-progress", "x", "true");
+        assertThat(policy.err()).startsWith("Warning: delayed-retry-min has no effect");
+        assertThat(parameter.err()).startsWith("Warning: exchange-delete-in-progress has no effect");
+    }
+
+    @Test
+    void aNodeThatDoesNotExistIsNamed() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("GET /nodes", "200 [{\"name\":\"a@h\"}]");
+
+        assertThat(run("set_policy", "p", ".*", "{\"ha-mode\":\"nodes\",\"ha-params\":[\"a@h\",\"b@h\"]}")
+                        .out())
+                .endsWith("...\nWarning: this cluster has no node b@h. It has a@h\n");
+    }
+
+    @Test
+    void aDryRunOnlyAsksForAPreview() {
+        String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"limited\":0,"
+                + "\"queues\":[{\"name\":\"q\",\"before\":[\"a\",\"b\"],\"after\":[\"a\"]}]}";
+        answers.put("POST /policies/preview", preview);
+        answers.put("GET /operator-policies/%2F/p/deletion", preview);
+        String printed = """
+                Dry run: nothing was changed.
+                Queues that match: 3
+                Queues that the policy applies to: 2
+                Mirrors that would be dropped: 1
+                q: [a, b] -> [a]
+                """;
+
+        assertThat(run("set_policy", "--dry-run", "p", "^q", "{}")).isEqualTo(new Run(0, printed, ""));
+        assertThat(run("clear_operator_policy", "--dry-run", "p")).isEqualTo(new Run(0, printed, ""));
+
+        assertThat(requests)
+                .noneMatch(each -> each.startsWith("PUT") || each.startsWith("DELETE"))
+                .anyMatch(each -> each.endsWith("\"vhost\":\"/\",\"name\":\"p\"}"));
+    }
+
+    @Test
+    void refusedPoliciesHaveTheExitCodesOfRabbitMq() {
+        answers.put(
+                "PUT /policies/%2F/bad",
+                "400 {\"error\":\"bad_request\",\"reason\":\"Validation failed\\n\\nno policy provided\\n\"}");
+        Run empty = run("set_policy", "bad", "^bad", "{}");
+        assertThat(empty.status()).isEqualTo(69);
+        assertThat(empty.err()).isEqualTo("Error:\nValidation failed\n\nno policy provided\n\n");
+        Run json = run("set_policy", "bad", "^bad", "{");
+        assertThat(json.status()).isEqualTo(69);
+        assertThat(json.err())
+                .isEqualTo("Error:\nJSON decoding error. Reason: line 1, column 2: unexpected end of the text, "
+                        + "expected a name in quotes or '}'\n");
+        Run vhost = run("set_policy", "-p", "nosuchvhost", "bad", "^bad", "{\"ha-mode\":\"all\"}");
+        assertThat(vhost.status()).isEqualTo(65);
+        assertThat(vhost.err()).isEqualTo("Virtual host 'nosuchvhost' does not exist\n");
+        Run missing = run("clear_policy", "nosuch");
+        assertThat(missing.status()).isEqualTo(69);
+        assertThat(missing.err()).isEqualTo("Error:\nParameter does not exist\n");
+    }
+
+    @Test
+    void policiesAreListedInEveryFormat() {
+        answers.put(
+                "GET /policies/%2F",
+                "200 [{\"vhost\":\"/\",\"name\":\"m\",\"pattern\":\"^\",\"apply-to\":\"all\",\"definition\":"
+                        + "{\"ha-sync-mode\":\"automatic\",\"ha-mode\":\"all\"},\"priority\":0}]");
+        String row = "/\tm\t^\tall\t{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}\t0\n";
+        String header = "vhost\tname\tpattern\tapply-to\tdefinition\tpriority\n";
+        assertThat(run("list_policies").out()).isEqualTo("Listing policies for vhost \"/\" ...\n" + header + row);
+        assertThat(run("list_policies", "-q").out()).isEqualTo(header + row);
+        assertThat(run("list_policies", "-s").out()).isEqualTo(row);
+        assertThat(run("list_policies", "--formatter", "json").out())
+                .isEqualTo(
+                        "[\n{\"vhost\":\"/\",\"name\":\"m\",\"pattern\":\"^\",\"apply-to\":\"all\",\"definition\":"
+                                + "\"{\\\"ha-mode\\\":\\\"all\\\",\\\"ha-sync-mode\\\":\\\"automatic\\\"}\",\"priority\":0}\n]\n");
+        assertThat(run("list_policies", "--formatter", "csv").out())
+                .isEqualTo("\"vhost\",\"name\",\"pattern\",\"apply-to\",\"definition\",\"priority\"\n"
+                        + "\"/\",\"m\",\"^\",\"all\",\"{\"\"ha-mode\"\":\"\"all\"\",\"\"ha-sync-mode\"\":"
+                        + "\"\"automatic\"\"}\",\"0\"\n");
+        assertThat(run("list_policies", "--formatter", "pretty_table").out())
+                .contains("\u001b(0lqqqqqqqwqqqqqqwq", "\u001b(0x\u001b(B /     \u001b(0x\u001b(B m    ");
+        answers.put("GET /policies/%2F", "200 []");
+        assertThat(run("list_policies").out()).isEqualTo("Listing policies for vhost \"/\" ...\n\n");
+        assertThat(run("list_policies", "--formatter", "json").out()).isEqualTo("[]\n");
+    }
+
+    @Test
+    void aPreviewThatFailsIsNotCalledATimeout() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("POST /policies/preview", "500 {\"reason\":\"out of carrots\"}");
+
+        assertThat(run("set_policy", "p", ".*", "{}").err()).contains("the preview failed: out of carrots");
+        assertThat(run(Map.of("LEVERET_SECRET_FILE", "/nonexistent"), "clear_policy", "p")
+                        .err())
+                .contains("/nonexistent")
+                .doesNotContain("timed out");
+    }
+}
