@@ -12,6 +12,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.NodeClient;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.timeline.TimelineEntry;
 import java.util.List;
 import java.util.UUID;
@@ -95,8 +96,7 @@ class AuditingBrokerCommands implements BrokerCommands {
             if (object == null) {
                 return TimelineEntry.Result.NOT_STORED;
             }
-            PasswordRedactor.redactInPlace(object);
-            String text = object.toString();
+            String text = Json.redactPasswords(object).toString();
             return text.length() > MAX_JSON_CHARS ? TimelineEntry.Result.NOT_STORED : text;
         } catch (BrokerRefusedException e) {
             return null;
@@ -125,7 +125,7 @@ class AuditingBrokerCommands implements BrokerCommands {
         if (change == null) {
             return;
         }
-        String redactedReason = reason == null ? null : truncate(PasswordRedactor.redact(reason));
+        String redactedReason = reason == null ? null : truncate(PasswordRedactor.NOT_STORED.redact(reason));
         try {
             writer.complete(change.entryId(), row -> row.complete(outcome, redactedReason, after));
         } catch (DataAccessException | TransactionException e) {

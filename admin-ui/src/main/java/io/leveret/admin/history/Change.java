@@ -2,6 +2,7 @@ package io.leveret.admin.history;
 
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.Topics;
@@ -167,7 +168,7 @@ public class Change {
                 new TimelineEntry.Action(verb, kind, vhost, name),
                 new TimelineEntry.Result(
                         outcome.name().toLowerCase(Locale.ROOT),
-                        reason == null ? null : PasswordRedactor.redact(reason),
+                        reason == null ? null : PasswordRedactor.NOT_STORED.redact(reason),
                         before,
                         after),
                 queues == null ? List.of() : List.of(Json.fromTree(Json.parse(queues), QueueSet[].class)));

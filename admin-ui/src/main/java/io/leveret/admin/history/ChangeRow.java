@@ -6,6 +6,7 @@ import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.Repeats;
 import io.leveret.model.timeline.Severity;
@@ -124,8 +125,7 @@ public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
     }
 
     private static @Nullable Object parseRedacted(@Nullable String json) {
-        String redacted = PasswordRedactor.redactJson(json);
-        return redacted == null ? null : Json.parse(redacted);
+        return json == null ? null : Json.redactPasswords(Json.parse(json));
     }
 
     public Pill outcome() {
@@ -139,7 +139,7 @@ public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
     }
 
     public String reason() {
-        return ErrorMessages.inWords(PasswordRedactor.redact(
+        return ErrorMessages.inWords(PasswordRedactor.NOT_STORED.redact(
                 Objects.requireNonNullElse(entry.result().reason(), "")));
     }
 
@@ -205,7 +205,7 @@ public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
 
     private static Map<String, Object> flatten(@Nullable String json) {
         Map<String, Object> flattened = new TreeMap<>();
-        JsonNode state = Json.parse(Objects.requireNonNullElse(PasswordRedactor.redactJson(json), "{}"));
+        JsonNode state = Json.redactPasswords(Json.parse(Objects.requireNonNullElse(json, "{}")));
         // Limits and topic permissions are JSON arrays. An array with several elements is compared as a whole.
         if (state.isArray() && state.size() > 1) {
             return Map.of("all", state.toString());

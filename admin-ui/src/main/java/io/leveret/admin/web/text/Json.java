@@ -1,5 +1,6 @@
 package io.leveret.admin.web.text;
 
+import io.leveret.model.PasswordRedactor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,13 @@ public final class Json {
 
     public static <T> T fromTree(JsonNode tree, Class<T> type) {
         return MAPPER.treeToValue(tree, type);
+    }
+
+    /** Returns a redacted copy of an object or array, and any other value as it is. */
+    public static JsonNode redactPasswords(JsonNode tree) {
+        return tree.isContainer()
+                ? toTree(PasswordRedactor.NOT_STORED.redactValue(fromTree(tree, Object.class)))
+                : tree;
     }
 
     public static String serialize(@Nullable Object value) {

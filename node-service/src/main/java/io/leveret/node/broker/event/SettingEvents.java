@@ -1,5 +1,6 @@
 package io.leveret.node.broker.event;
 
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
@@ -145,7 +146,7 @@ final class SettingEvents {
         if (vhost != null) {
             fields.put("vhost", vhost.value());
         }
-        Object redacted = ParameterRedactor.redact(value);
+        Object redacted = PasswordRedactor.HIDDEN.redactValue(value);
         if (redacted != null) {
             fields.put("value", redacted);
         }

@@ -1,9 +1,9 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Author;
 import io.leveret.model.timeline.TimelineEntry.Result;
-import io.leveret.node.broker.event.ParameterRedactor;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -158,7 +158,10 @@ public final class RouteAuditor {
                             toRedactedJson(before),
                             toRedactedJson(after))
                     : new Result(
-                            outcome, String.valueOf(ParameterRedactor.redact(reason)), toRedactedJson(before), null);
+                            outcome,
+                            String.valueOf(PasswordRedactor.HIDDEN.redactValue(reason)),
+                            toRedactedJson(before),
+                            null);
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
                     ENTRY_ID_PATTERN.matcher(id).matches() ? id : timeline.newId(),
@@ -182,6 +185,8 @@ public final class RouteAuditor {
     }
 
     private static @Nullable String toRedactedJson(@Nullable JsonNode state) {
-        return state == null ? null : Json.MAPPER.writeValueAsString(ParameterRedactor.redact(Json.toValue(state)));
+        return state == null
+                ? null
+                : Json.MAPPER.writeValueAsString(PasswordRedactor.HIDDEN.redactValue(Json.toValue(state)));
     }
 }
