@@ -1,5 +1,6 @@
 package io.leveret.admin.sso;
 
+import io.leveret.model.server.RequestCoalescer;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.time.Duration;
@@ -7,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,14 +55,19 @@ public final class OidcClient {
     /** How long renewed tokens are cached, for requests that the browser sent before it got the new cookie. */
     private static final Duration RENEWAL_TTL = Duration.ofSeconds(30);
 
+    /** How long a failure is cached, counted from the end of the call because a timeout may take longer than this. */
+    private static final Duration FAILURE_TTL = Duration.ofSeconds(5);
+
+    private static final int MAX_COALESCED_KEYS = 500;
+
     /** Limits unauthenticated requests that wait for the provider, so that they cannot use up all server threads. */
     private static final int MAX_CONCURRENT_LOGINS = 20;
 
     private final Semaphore loginPermits = new Semaphore(MAX_CONCURRENT_LOGINS);
     private final SsoSettings settings;
     private final Supplier<RestClient> http;
-    private final CallCoalescer<IdentityProvider> discoveries;
-    private final CallCoalescer<Optional<Tokens>> renewals;
+    private final RequestCoalescer<String, IdentityProvider> discoveries;
+    private final RequestCoalescer<String, Optional<Tokens>> renewals;
 
     /** The URL to redirect the browser to, and the state against which the callback is validated. */
     public record Redirect(String url, PendingLogin pending) {}
@@ -66,12 +75,30 @@ public final class OidcClient {
     public OidcClient(SsoSettings settings, Clock clock) {
         this.settings = settings;
         this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.provider()))::obtain;
-        this.discoveries = new CallCoalescer<>(DISCOVERY_TTL, clock);
-        this.renewals = new CallCoalescer<>(RENEWAL_TTL, clock);
+        this.discoveries = createCoalescer(DISCOVERY_TTL, clock);
+        this.renewals = createCoalescer(RENEWAL_TTL, clock);
+    }
+
+    private static <T> RequestCoalescer<String, T> createCoalescer(Duration ttl, Clock clock) {
+        return new RequestCoalescer<>(
+                (response, elapsed) -> response == null ? FAILURE_TTL : ttl.minus(elapsed),
+                MAX_COALESCED_KEYS,
+                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+    }
+
+    private static <T> T coalesce(RequestCoalescer<String, T> coalescer, String key, Supplier<T> call) {
+        try {
+            return coalescer
+                    .get(key, () -> CompletableFuture.supplyAsync(call, Runnable::run))
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     private IdentityProvider provider() {
-        return discoveries.get("", () -> IdentityProvider.discover(settings, http.get()));
+        return coalesce(discoveries, "", () -> IdentityProvider.discover(settings, http.get()));
     }
 
     private <T> T withLoginPermit(Supplier<T> step) {
@@ -174,7 +201,7 @@ public final class OidcClient {
      * @throws ProviderException if the provider is unavailable, in which case the refresh token may still be valid
      */
     public Optional<Tokens> renew(String loginKey, String refreshToken, String adminUrl) {
-        return renewals.get(loginKey, () -> {
+        return coalesce(renewals, loginKey, () -> {
             try {
                 return Optional.of(refreshTokens(refreshToken, adminUrl));
             } catch (OAuth2AuthorizationException e) {

@@ -1,4 +1,4 @@
-/** Code shared by the HTTP servers of the node and the admin UI. The CLI lacks the libraries that it depends on. */
+/** Code shared by the node and the admin UI. The CLI lacks the libraries that it depends on. */
 @NullMarked
 package io.leveret.model.server;
 

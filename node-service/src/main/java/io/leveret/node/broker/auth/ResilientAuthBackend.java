@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
+import io.leveret.model.server.RequestCoalescer;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,14 +68,21 @@ public final class ResilientAuthBackend implements AuthBackend {
         Duration cacheTime = settings.cached().contains(backend.name()) && !backend.worksOffline()
                 ? settings.cacheTime()
                 : Duration.ZERO;
-        logins = new RequestCoalescer<>(
-                cacheTime, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals(), clock);
-        checks = new RequestCoalescer<>(
+        logins = createCoalescer(
+                cacheTime, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals());
+        checks = createCoalescer(
                 cacheTime,
                 result ->
-                        result == AccessResult.ALLOWED || (result == AccessResult.DENIED && settings.cachesRefusals()),
-                clock);
-        probes = new RequestCoalescer<>(Duration.ZERO, isUp -> false, clock);
+                        result == AccessResult.ALLOWED || (result == AccessResult.DENIED && settings.cachesRefusals()));
+        probes = createCoalescer(Duration.ZERO, isUp -> false);
+    }
+
+    /** Creates a coalescer that never caches failures. */
+    private <K, V> RequestCoalescer<K, V> createCoalescer(Duration ttl, Predicate<V> isCacheable) {
+        return new RequestCoalescer<>(
+                (response, elapsed) -> response != null && isCacheable.test(response) ? ttl : Duration.ZERO,
+                Integer.MAX_VALUE,
+                clock::nanoTime);
     }
 
     void startProbing() {
