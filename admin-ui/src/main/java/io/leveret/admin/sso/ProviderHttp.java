@@ -2,6 +2,7 @@ package io.leveret.admin.sso;
 
 import io.leveret.admin.sso.ProviderSettings.Trust;
 import io.leveret.model.Causes;
+import io.leveret.model.ServerTrust;
 import io.leveret.model.server.PemFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -9,16 +10,11 @@ import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.HttpStatusCode;
@@ -31,7 +27,10 @@ import org.springframework.security.oauth2.client.http.OAuth2ErrorResponseErrorH
 import org.springframework.security.oauth2.core.http.converter.OAuth2AccessTokenResponseHttpMessageConverter;
 import org.springframework.web.client.RestClient;
 
-/** Builds the HTTP client for the identity provider, with its CA, a timeout and a size limit. */
+/**
+ * Builds the HTTP client for the identity provider, with its CA, a timeout and a size limit. Unlike the node, it cannot
+ * use {@code HttpURLConnection}, which drops the Origin header and may resend a POST with a single-use token.
+ */
 final class ProviderHttp {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_BODY_BYTES = 1 << 20;
@@ -42,7 +41,7 @@ final class ProviderHttp {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         if (!provider.caFile().isEmpty() || provider.trust() == Trust.ANY) {
-            http.sslContext(createSslContext(provider));
+            http.sslContext(ServerTrust.createContext(loadTrustManager(provider)));
         }
         JdkClientHttpRequestFactory requestFactory = new JdkClientHttpRequestFactory(http.build());
         requestFactory.setReadTimeout(TIMEOUT);
@@ -58,37 +57,20 @@ final class ProviderHttp {
                 .build();
     }
 
-    private static SSLContext createSslContext(ProviderSettings provider) {
+    private static X509TrustManager loadTrustManager(ProviderSettings provider) {
+        if (provider.trust() == Trust.ANY) {
+            return ServerTrust.ofVerifier(chain -> {});
+        }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            TrustManager trust =
-                    provider.trust() == Trust.ANY ? new InsecureTrustManager() : trustManager(loadCas(provider));
-            context.init(null, new TrustManager[] {trust}, null);
-            return context;
+            List<Certificate> cas = new ArrayList<>(PemFile.readCertificates(Path.of(provider.caFile())));
+            if (provider.trust() == Trust.CA_FILE_AND_JAVA) {
+                cas.addAll(List.of(ServerTrust.ofCas(null).getAcceptedIssuers()));
+            }
+            return ServerTrust.ofCas(cas);
         } catch (IOException | GeneralSecurityException e) {
             throw new ProviderException(
                     "The admin's CA file for the identity provider: " + Causes.cannotRead(provider.caFile(), e));
         }
-    }
-
-    private static KeyStore loadCas(ProviderSettings provider) throws IOException, GeneralSecurityException {
-        List<Certificate> cas = new ArrayList<>(PemFile.readCertificates(Path.of(provider.caFile())));
-        if (provider.trust() == Trust.CA_FILE_AND_JAVA) {
-            cas.addAll(List.of(trustManager(null).getAcceptedIssuers()));
-        }
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (Certificate ca : cas) {
-            store.setCertificateEntry("ca" + store.size(), ca);
-        }
-        return store;
-    }
-
-    /** @param cas null for Java's trust store */
-    private static X509TrustManager trustManager(@Nullable KeyStore cas) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(cas);
-        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     /** Sends a request and buffers the response. 400, 401 and 403 are passed on, as they may carry OAuth 2 errors. */

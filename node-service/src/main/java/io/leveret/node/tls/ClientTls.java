@@ -1,5 +1,6 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.ServerTrust;
 import io.leveret.model.server.PemFile;
 import io.leveret.model.server.PemKey;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.net.Socket;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -26,7 +26,6 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
@@ -168,7 +167,7 @@ public record ClientTls(
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     loadKeyManagers(),
-                    isVerifying ? loadTrustManagers() : new TrustManager[] {new InsecureTrustManager()},
+                    new TrustManager[] {isVerifying ? loadTrustManager() : new InsecureTrustManager()},
                     null);
             return context;
         } catch (GeneralSecurityException e) {
@@ -194,22 +193,12 @@ public record ClientTls(
         }
     }
 
-    private TrustManager[] loadTrustManagers() throws GeneralSecurityException, SSLException {
-        KeyStore store = null;
-        if (authorities != null) {
-            store = KeyStore.getInstance(KeyStore.getDefaultType());
-            try {
-                store.load(null, null);
-                for (Certificate ca : PemFile.readCertificates(Path.of(authorities))) {
-                    store.setCertificateEntry("authority-" + store.size(), ca);
-                }
-            } catch (IOException | InvalidPathException e) {
-                throw new SSLException("cacertfile " + authorities + " cannot be read on this node", e);
-            }
+    private TrustManager loadTrustManager() throws GeneralSecurityException, SSLException {
+        try {
+            return ServerTrust.ofCas(authorities == null ? null : PemFile.readCertificates(Path.of(authorities)));
+        } catch (IOException | InvalidPathException e) {
+            throw new SSLException("cacertfile " + authorities + " cannot be read on this node", e);
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
     }
 
     /** Omits the password, because this text may be logged. */

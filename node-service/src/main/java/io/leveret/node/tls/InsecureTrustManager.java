@@ -4,7 +4,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.X509TrustManager;
 
-/** Accepts every server, for {@code verify=verify_none}. */
+/** Implements {@code verify_none}. With a plain trust manager, the JDK still refuses disabled algorithms like MD5. */
 final class InsecureTrustManager implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {

@@ -1,7 +1,10 @@
 package io.leveret.model.control;
 
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.ServerTrust;
 import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,10 +158,22 @@ public final class SignedClient {
     /** Returns the TLS context, created lazily because it would slow down every start of the CLI. */
     private synchronized SSLContext tls() {
         if (tls == null) {
-            tls = VouchedTrustManager.createContext(certificate -> nodes.values().stream()
-                    .anyMatch(node -> node.vouchers().contains(signature.vouch(node.nonce(), certificate))));
+            tls = ServerTrust.createContext(ServerTrust.ofVerifier(this::checkVouchedFor));
         }
         return tls;
+    }
+
+    /**
+     * Trusts only certificates that a node has authenticated with an HMAC of the cluster secret. A client needs no CA
+     * file, may reach a node at any address, and cannot mistake the holder of a client certificate for a node.
+     */
+    private void checkVouchedFor(X509Certificate[] chain) throws CertificateException {
+        for (Node node : nodes.values()) {
+            if (chain.length > 0 && node.vouchers().contains(signature.vouch(node.nonce(), chain[0].getEncoded()))) {
+                return;
+            }
+        }
+        throw new CertificateException("untrusted certificate: no node with the cluster secret has vouched for it");
     }
 
     private ControlRequest sign(ControlRequest request, String nonce) {
