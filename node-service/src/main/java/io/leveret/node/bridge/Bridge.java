@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.Backoff;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -216,8 +217,7 @@ final class Bridge implements BridgeRun.Owner {
                     reason);
             return;
         }
-        long delaySeconds = Math.max(
-                baseSeconds, Math.min(MAX_DELAY_SECONDS, (long) baseSeconds << Math.min(failureStreak - 1, 6)));
+        long delaySeconds = Math.max(baseSeconds, new Backoff(baseSeconds, MAX_DELAY_SECONDS).delay(failureStreak - 1));
         // Log a repeated reason at debug level, because thousands of bridges may retry every minute.
         LOG.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
                 .log("{} reconnects in {} s: {}", plan.displayName(), delaySeconds, reason);

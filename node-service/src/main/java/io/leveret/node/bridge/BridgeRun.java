@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.Backoff;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BridgeEndpoints;
 import io.leveret.node.bridge.plan.BridgeException;
@@ -399,7 +400,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
                 owner.onRunFailed(this, reason);
             } else if (active.onRefused(tags)) {
                 long maxDelayNanos = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : MAX_RETRY_SECONDS);
-                long delayNanos = Math.min(maxDelayNanos, INITIAL_RETRY_NANOS << Math.min(consecutiveRefusals++, 20));
+                long delayNanos = new Backoff(INITIAL_RETRY_NANOS, maxDelayNanos).delay(consecutiveRefusals++);
                 timers.schedule(() -> submit(Transfer::retry), delayNanos);
                 if (!active.isStuck()) {
                     reportStall(reason);

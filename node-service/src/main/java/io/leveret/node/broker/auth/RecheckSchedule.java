@@ -1,5 +1,6 @@
 package io.leveret.node.broker.auth;
 
+import io.leveret.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,8 +14,6 @@ final class RecheckSchedule {
     private static final double GOLDEN_RATIO = 0.6180339887498949;
 
     private static final long MAX_AGE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(4);
-    /** Enough to exceed every interval, and too few to overflow. */
-    private static final int MAX_DOUBLINGS = 20;
 
     private final long maxAgeNanos;
     private final AtomicLong sequence = new AtomicLong();
@@ -29,9 +28,7 @@ final class RecheckSchedule {
      * @param failures the number of consecutive failed checks, after which the age backs off exponentially
      */
     long maxAgeNanos(int failures) {
-        return failures == 0
-                ? maxAgeNanos
-                : Math.min(maxAgeNanos, MAX_AGE_AFTER_FAILURE_NANOS << Math.min(failures - 1, MAX_DOUBLINGS));
+        return failures == 0 ? maxAgeNanos : new Backoff(MAX_AGE_AFTER_FAILURE_NANOS, maxAgeNanos).delay(failures - 1);
     }
 
     /** Returns an age for a background check: at least half of the maximum, and early enough that no client waits. */

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.model.Backoff;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
@@ -9,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * probes with a single dead letter. Each confirm widens the window again. Owned by the source queue's executor.
  */
 final class TargetQueue {
-    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Backoff BACKOFF_NANOS =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.SECONDS.toNanos(2));
 
     final QueueHandle handle;
 
@@ -19,7 +20,7 @@ final class TargetQueue {
 
     private int inFlightCount;
     private long window = Integer.MAX_VALUE;
-    private long backoffNanos = MIN_BACKOFF_NANOS;
+    private long retries;
     private boolean isBackingOff;
 
     TargetQueue(QueueHandle handle) {
@@ -52,7 +53,7 @@ final class TargetQueue {
         inFlightCount--;
         if (!isBackingOff) {
             window++;
-            backoffNanos = MIN_BACKOFF_NANOS;
+            retries = 0;
         }
     }
 
@@ -67,8 +68,7 @@ final class TargetQueue {
                         isBackingOff = false;
                         onRetry.run();
                     },
-                    backoffNanos);
-            backoffNanos = Math.min(MAX_BACKOFF_NANOS, 2 * backoffNanos);
+                    BACKOFF_NANOS.delay(retries++));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.Backoff;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.peer.PeerRequests;
@@ -20,8 +21,8 @@ final class ClaimQueries implements ClaimSource {
     static final byte TYPE_CODE = 6;
 
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Backoff BACKOFF_NANOS =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(50));
 
     private final OriginContext context;
     private final SerialExecutor executor;
@@ -64,7 +65,7 @@ final class ClaimQueries implements ClaimSource {
         private final long epoch;
         private final long deadline;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
-        private long backoffNanos = MIN_BACKOFF_NANOS;
+        private long retries;
 
         Poll(NodeName node, long incarnation, long epoch, long deadline) {
             this.node = node;
@@ -106,8 +107,7 @@ final class ClaimQueries implements ClaimSource {
             if (isDone) {
                 done.complete(null);
             } else {
-                executor.schedule(this::attempt, backoffNanos);
-                backoffNanos = Math.min(MAX_BACKOFF_NANOS, 2 * backoffNanos);
+                executor.schedule(this::attempt, BACKOFF_NANOS.delay(retries++));
             }
         }
     }

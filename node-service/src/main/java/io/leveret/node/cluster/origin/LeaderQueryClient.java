@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.Backoff;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.peer.PeerRequests;
@@ -24,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by one executor. At most one query is in flight per client, and each has a deadline.
  */
 final class LeaderQueryClient {
-    /** Backoff before the first retry. It doubles with each further retry, up to the maximum. */
-    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Backoff BACKOFF_NANOS =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(50));
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String NOT_LEADER = "not the leader";
     private static final String BEING_DELETED = "about to be deleted";
@@ -77,7 +76,7 @@ final class LeaderQueryClient {
         private final LeaderQuery<T> query;
         private final long deadline;
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private long backoffNanos = MIN_BACKOFF_NANOS;
+        private long retries;
 
         RetryingQuery(QueueRoute route, LeaderQuery<T> query, long deadline) {
             this.route = route;
@@ -134,8 +133,7 @@ final class LeaderQueryClient {
         }
 
         private void scheduleRetry() {
-            executor.schedule(this::attempt, backoffNanos);
-            backoffNanos = Math.min(MAX_BACKOFF_NANOS, 2 * backoffNanos);
+            executor.schedule(this::attempt, BACKOFF_NANOS.delay(retries++));
         }
     }
 

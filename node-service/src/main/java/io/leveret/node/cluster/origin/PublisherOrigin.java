@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.Backoff;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -37,10 +38,12 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private static final int SLOT_BYTES = 52;
     /** How often the publish deadline is checked. */
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Initial backoff after a "not leader" response, so that the new leader's metadata can reach both nodes. */
-    private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Caps the backoff. A leader may refuse for a while, and each retry resends all unconfirmed publishes. */
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(320);
+    /**
+     * Backoff after a "not leader" response, so that the new leader's metadata can reach both nodes. It grows because a
+     * leader may refuse for a while, and each retry resends all unconfirmed publishes.
+     */
+    private static final Backoff BACKOFF_NANOS =
+            new Backoff(TimeUnit.MILLISECONDS.toNanos(20), TimeUnit.MILLISECONDS.toNanos(320));
 
     /** Manages all {@link PublisherOrigin}s of one queue. Called on the publisher's executor. */
     interface Owner {
@@ -69,7 +72,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private boolean hasResponseSinceTick;
     private boolean isEvicted;
     private boolean isRetrying;
-    private long backoffNanos = INITIAL_BACKOFF_NANOS;
+    private long retries;
     private boolean isClosed;
     private boolean isFinished;
 
@@ -163,14 +166,14 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     void connectLocal(LocalReplica leaderReplica, int localNode, long epoch) {
         replica = leaderReplica;
         outbox = null;
-        backoffNanos = INITIAL_BACKOFF_NANOS;
+        retries = 0;
         core.updateLeader(localNode, epoch, 0);
     }
 
     void connectRemote(PeerLink link, int leaderNode, long epoch) {
         replica = null;
         outbox = link.outbox(executor);
-        backoffNanos = INITIAL_BACKOFF_NANOS;
+        retries = 0;
         core.updateLeader(leaderNode, epoch, link.number());
     }
 
@@ -199,12 +202,11 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
                 // Deferred to avoid re-entering OriginCore, because a local leader may respond synchronously.
                 executor.execute(this::closeIfEvicted);
             }
-            backoffNanos = INITIAL_BACKOFF_NANOS;
+            retries = 0;
         }
         if (!core.isOpen() && !isRetrying) {
             isRetrying = true;
-            executor.schedule(this::retry, backoffNanos);
-            backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+            executor.schedule(this::retry, BACKOFF_NANOS.delay(retries++));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.model.Backoff;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.EventLoops;
@@ -31,10 +32,8 @@ import org.slf4j.LoggerFactory;
 final class PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    /** Initial reconnect backoff. Short, because a restarting peer is back within seconds and queues wait for it. */
-    private static final long MIN_BACKOFF_MILLIS = 50;
-
-    private static final long MAX_BACKOFF_MILLIS = 1_000;
+    /** Reconnect backoff. Short, because a restarting peer is back within seconds and queues wait for it. */
+    private static final Backoff BACKOFF_MILLIS = new Backoff(50, 1_000);
     /** Number of DNS threads. There are several because an unresponsive name server blocks one for seconds. */
     private static final int RESOLVER_THREADS = 4;
 
@@ -253,7 +252,7 @@ final class PeerClient {
         private @Nullable InetSocketAddress address;
         private boolean isActive;
         private boolean isCancelled;
-        private long backoffMillis = MIN_BACKOFF_MILLIS;
+        private long retries;
         private @Nullable Cancellable retryTimer;
 
         Target(NodeName name) {
@@ -266,7 +265,7 @@ final class PeerClient {
             if (hasChanged && retryTimer != null) {
                 retryTimer.cancel();
                 retryTimer = null;
-                backoffMillis = MIN_BACKOFF_MILLIS;
+                retries = 0;
             }
             if (!isActive && retryTimer == null) {
                 startAttempt();
@@ -295,14 +294,14 @@ final class PeerClient {
             if (isCancelled || isClosed) {
                 return;
             }
+            long backoffMillis = BACKOFF_MILLIS.delay(retries++);
             LOG.debug("reconnecting to {} in {} ms: {}", name, backoffMillis, reason);
             long jitter = links.randomness().nextLongBelow(backoffMillis / 2 + 1);
             retryTimer = executor.schedule(this::startAttempt, TimeUnit.MILLISECONDS.toNanos(backoffMillis + jitter));
-            backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
         }
 
         private void onConnected(Channel channel) {
-            backoffMillis = MIN_BACKOFF_MILLIS;
+            retries = 0;
             channel.closeFuture().addListener(closed -> executor.run(() -> scheduleReconnect("connection closed")));
         }
 

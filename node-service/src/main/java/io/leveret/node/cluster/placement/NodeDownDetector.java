@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.placement;
 
+import io.leveret.model.Backoff;
 import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
@@ -34,7 +35,7 @@ final class NodeDownDetector {
 
     private final Liveness liveness;
     private final MetadataStore store;
-    private final long graceNanos;
+    private final Backoff graceNanos;
     private final Map<NodeName, NodeState> nodes = new HashMap<>();
     private boolean isAnyAbsent;
 
@@ -55,7 +56,7 @@ final class NodeDownDetector {
     NodeDownDetector(Liveness liveness, MetadataStore store, Duration unseenGrace) {
         this.liveness = liveness;
         this.store = store;
-        this.graceNanos = unseenGrace.toNanos();
+        this.graceNanos = Backoff.ofDoublings(unseenGrace.toNanos(), MAX_DOUBLINGS);
     }
 
     /** Returns the nodes to report as down. Also called on Raft followers, to track which nodes are reachable. */
@@ -114,7 +115,7 @@ final class NodeDownDetector {
             state.isAbsent = true;
             state.absentSince = now;
         }
-        return now - state.absentSince >= graceNanos << Math.min(state.reportCount, MAX_DOUBLINGS);
+        return now - state.absentSince >= graceNanos.delay(state.reportCount);
     }
 
     /** Whether the last check found a node that the metadata lists as live, but that is unreachable. */

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.Backoff;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -25,19 +26,18 @@ final class FailureHistory {
         }
     }
 
-    private final long initialBackoffNanos;
+    private final Backoff backoffNanos;
     private final Map<Long, Failure> lastFailures = new ConcurrentHashMap<>();
 
     FailureHistory(long initialBackoffNanos) {
-        this.initialBackoffNanos = initialBackoffNanos;
+        this.backoffNanos = Backoff.ofDoublings(initialBackoffNanos, MAX_DOUBLINGS);
     }
 
     Failure recordFailure(long incarnation, String reason, long nowNanos) {
         lastFailures.values().removeIf(failure -> nowNanos - failure.failedAtNanos >= RETENTION_NANOS);
         Failure previous = lastFailures.get(incarnation);
         int count = previous == null ? 1 : previous.count + 1;
-        Failure failure =
-                new Failure(count, reason, nowNanos, initialBackoffNanos << Math.min(count - 1, MAX_DOUBLINGS));
+        Failure failure = new Failure(count, reason, nowNanos, backoffNanos.delay(count - 1));
         lastFailures.put(incarnation, failure);
         return failure;
     }

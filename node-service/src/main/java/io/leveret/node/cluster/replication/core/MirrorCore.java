@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.Backoff;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorCore {
     private static final MessageId ZERO_ID = MessageId.ZERO;
 
-    private static final int MAX_HELLO_BACKOFF_TICKS = 64;
+    private static final Backoff HELLO_BACKOFF_TICKS = new Backoff(1, 64);
 
     private final int localNode;
     private final long boot;
@@ -48,7 +49,7 @@ public final class MirrorCore {
     /** Number of records that must be on disk before reconnecting after the leader ended the session, or -1. */
     private long recordsBeforeNextHello = -1;
     /** The number of Hello messages sent without a response, and the ticks remaining until the next retry. */
-    private int helloAttempts;
+    private long helloAttempts;
 
     private int ticksUntilHello = 1;
     private long epoch;
@@ -162,7 +163,7 @@ public final class MirrorCore {
      */
     public void tick() {
         if (session == null && recordsBeforeNextHello < 0 && --ticksUntilHello <= 0) {
-            ticksUntilHello = Math.min(MAX_HELLO_BACKOFF_TICKS, 1 << helloAttempts);
+            ticksUntilHello = (int) HELLO_BACKOFF_TICKS.delay(helloAttempts);
             sendHello();
         }
     }
@@ -178,7 +179,7 @@ public final class MirrorCore {
             return;
         }
         helloNumber++;
-        helloAttempts = Math.min(helloAttempts + 1, 30);
+        helloAttempts++;
         output.send(
                 leader,
                 new ReplicaMessage.Hello(

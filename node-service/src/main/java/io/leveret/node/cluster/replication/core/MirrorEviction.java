@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class MirrorEviction {
     private static final int BACKOFF_RESET_FACTOR = 4;
 
     private final long maxLagNanos;
+    private final Backoff backoffNanos;
     private final MirrorNodes nodes;
     private final LongSupplier clock;
     private final Map<Integer, EvictionState> evictions = new HashMap<>();
@@ -78,6 +80,7 @@ public final class MirrorEviction {
     /** @param maxLagNanos how far an unresponsive mirror may lag behind the other replicas */
     public MirrorEviction(long maxLagNanos, MirrorNodes nodes, LongSupplier clock) {
         this.maxLagNanos = maxLagNanos;
+        this.backoffNanos = Backoff.ofDoublings(RESPONSIVE_LAG_FACTOR * maxLagNanos, MAX_BACKOFF_DOUBLINGS);
         this.nodes = nodes;
         this.clock = clock;
     }
@@ -142,10 +145,10 @@ public final class MirrorEviction {
         if (eviction == null) {
             eviction = new EvictionState(sample.boot());
             evictions.put(node, eviction);
-        } else if (now - eviction.proposedAt < backoffNanos(0)) {
+        } else if (now - eviction.proposedAt < backoffNanos.initial()) {
             return;
         } else if (!isInBackoff(eviction, now)) {
-            eviction.doublings = Math.min(MAX_BACKOFF_DOUBLINGS, eviction.doublings + 1);
+            eviction.doublings++;
         }
         eviction.proposedAt = now;
         eviction.readCount = sample.readCount();
@@ -166,7 +169,7 @@ public final class MirrorEviction {
         if (!eviction.hasResponded) {
             MirrorNodes.LinkSample sample = nodes.probe(node);
             eviction.hasResponded = sample != null && sample.readCount() != eviction.readCount;
-            eviction.rejoinAt = now + backoffNanos(eviction.doublings);
+            eviction.rejoinAt = now + backoffNanos.delay(eviction.doublings);
         }
         return isInBackoff(eviction, now);
     }
@@ -191,12 +194,8 @@ public final class MirrorEviction {
         EvictionState eviction = evictions.get(node);
         return eviction != null
                         && eviction.boot == boot
-                        && now - eviction.proposedAt <= BACKOFF_RESET_FACTOR * backoffNanos(MAX_BACKOFF_DOUBLINGS)
+                        && now - eviction.proposedAt <= BACKOFF_RESET_FACTOR * backoffNanos.max()
                 ? eviction
                 : null;
-    }
-
-    private long backoffNanos(int doublings) {
-        return (RESPONSIVE_LAG_FACTOR * maxLagNanos) << doublings;
     }
 }
