@@ -206,10 +206,6 @@ public class Change {
         return madeAt;
     }
 
-    public String userName() {
-        return userName;
-    }
-
     public String via() {
         return via;
     }

@@ -48,7 +48,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
         commands.apply(Mutation.put(
                 "policy", "/", "ha-all", POLICY, Map.of("pattern", "^b", "definition", Map.of("ha-mode", "all"))));
         assertThat(newest()).satisfies(change -> {
-            assertThat(change.userName()).isEqualTo("ops");
+            assertThat(change.toEntry().author().user()).isEqualTo("ops");
             assertThat(change.verb()).isEqualTo("save");
             assertThat(change.kind()).isEqualTo("policy");
             assertThat(change.outcome()).isEqualTo(Change.Outcome.DONE);

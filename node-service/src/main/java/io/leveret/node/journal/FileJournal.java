@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class FileJournal implements Journal {
     private static final Logger LOG = LoggerFactory.getLogger(FileJournal.class);
     private static final byte[] EMPTY = {};
-    private static final int MAX_OPEN_FILES = 128;
+    static final int MAX_OPEN_FILES = 128;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -95,13 +95,7 @@ public final class FileJournal implements Journal {
         reader = new JournalReader(buffer, compaction::find, clock);
     }
 
-    /** Opens the journal in a directory, creating the directory if necessary. Call {@link #recover} next. */
-    public static FileJournal open(Path dir, JournalSettings settings, NodeClock clock, FaultHandler faultHandler)
-            throws IOException {
-        return open(new DiskStorage(dir, MAX_OPEN_FILES), settings, clock, faultHandler);
-    }
-
-    /** Opens a journal whose disk operations are all timed by the given stall detector. */
+    /** Opens or creates a journal whose disk operations the detector times. Call {@link #recover} next. */
     public static FileJournal open(
             Path dir, JournalSettings settings, NodeClock clock, FaultHandler faultHandler, DiskStallDetector detector)
             throws IOException {

@@ -121,7 +121,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private final TransientExchangeRestorer restorer;
     private final LeaseService leases;
     private final LocalReplicas replicas;
-    private final DiskStallDetector stallDetector;
+    final DiskStallDetector stallDetector;
     private final DiskStallHandler stallHandler;
     private final BrokerComponents components;
     private final ControlContext controlContext;
@@ -467,11 +467,6 @@ final class Broker implements MemberCommands.OpenBroker {
 
     ControlContext controlContext() {
         return controlContext;
-    }
-
-    /** Returns the stall detector, which must be notified of every disk operation. */
-    DiskStallDetector diskStallDetector() {
-        return stallDetector;
     }
 
     ConnectionRegistry connections() {

@@ -2,8 +2,8 @@ package io.leveret.node.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginThrottle;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
@@ -21,7 +21,11 @@ class LoginDelayTest {
 
     private final ManualExecutor loop = new ManualExecutor();
     private final Authenticator authenticator = new Authenticator(
-            new Permissions(new InMemoryDefinitions()), Runnable::run, ChainSettings.internal(Set.of()), loop, loop);
+            new Permissions(new InMemoryDefinitions()),
+            Runnable::run,
+            AuthFixtures.internalChain(Set.of()),
+            loop,
+            loop);
     private final LoginThrottle throttle = authenticator.throttle();
     private final List<String> seen = new ArrayList<>();
 

@@ -77,8 +77,10 @@ final class Operator {
 
     private void declareExchange(String name, String type, Map<String, Object> arguments) {
         scheduler.await(anyVhost()
-                .declareExchange(new ExchangeDefinition(
-                        new ExchangeName(Cluster.VHOST, name), type, true, false, false, arguments)));
+                .declareExchange(
+                        new ExchangeDefinition(
+                                new ExchangeName(Cluster.VHOST, name), type, true, false, false, arguments),
+                        null));
     }
 
     void declareMissingQueues() {

@@ -13,8 +13,8 @@ import io.leveret.model.control.Receivers;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.ListenerView;
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.clients.BrokerServices;
@@ -226,7 +226,7 @@ class PeersTest {
                         null,
                         null,
                         new Permissions(store),
-                        RemoteUsageProvider.NO_OTHER_NODES,
+                        AuthFixtures.NO_OTHER_NODES,
                         null,
                         TestSpools.withoutDisk(),
                         () -> false),

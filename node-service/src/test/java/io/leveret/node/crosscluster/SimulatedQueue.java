@@ -13,11 +13,11 @@ import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
-import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.replication.LeaderDriver;
 import io.leveret.node.cluster.replication.core.ChannelKey;
@@ -92,7 +92,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                                     (id, message, confirm) ->
                                             deadLetters.add(new DeadLetter(body(message), () -> inBatch(confirm)))),
                             new KeyMemory(0),
-                            Inheritance.unknown(state.end()),
+                            QueueFixtures.unknownInheritance(state.end()),
                             this),
                     QueueSettings.of(definition.arguments(), Map.of()));
             served = new LeaderDriver(core, queue, this::readCopies, mode, new PlannedMove.Timeouts(1, 1), () -> false);

@@ -37,7 +37,7 @@ class FileJournalTest {
     }
 
     private FileJournal open(JournalSettings settings) throws Exception {
-        return FileJournal.open(
+        return JournalFixtures.open(
                 directory, settings, new SystemClock(), (what, cause) -> faults.add(what + ": " + cause));
     }
 

@@ -75,7 +75,7 @@ final class JournalBenchmark {
         int window = Integer.parseInt(args[4]);
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         try (FileJournal journal =
-                FileJournal.open(directory, JournalSizes.STANDARD, new SystemClock(), (what, cause) -> {
+                JournalFixtures.open(directory, JournalSizes.STANDARD, new SystemClock(), (what, cause) -> {
                     throw new IllegalStateException(what, cause);
                 })) {
             long start = System.nanoTime();

@@ -34,6 +34,7 @@ import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskStallDetector;
@@ -108,12 +109,12 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         SecureRandomness randomness = new SecureRandomness();
         EventLoops loops = new EventLoops(2, faults);
         FileJournal journal =
-                opened.add(FileJournal.open(directory.resolve("journal"), JournalSizes.SMALL, clock, faults));
+                opened.add(JournalFixtures.open(directory.resolve("journal"), JournalSizes.SMALL, clock, faults));
         opened.add(loops);
         store = metadata.node(name, 1, UUID.randomUUID());
         opened.add(store::close);
         NettyPeerTransport transport = opened.add(new NettyPeerTransport(
-                new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), SECRET.getBytes(UTF_8), 10_000),
+                new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), SECRET.getBytes(UTF_8), 10_000, null),
                 loops,
                 randomness));
 

@@ -148,7 +148,7 @@ class HangingDiskTest {
         });
         assertThat(leader(other)).isEqualTo(name);
 
-        DiskStallDetector.Operation fsync = hanging.diskStallDetector().startOperation("an fsync", "a file");
+        DiskStallDetector.Operation fsync = hanging.stallDetector.startOperation("an fsync", "a file");
         await().atMost(Duration.ofSeconds(30)).until(() -> !name.equals(leader(other)));
         assertThat(store(hanging).hasMajority()).isFalse();
         assertThat(store(other).cluster().isLive(name)).isFalse();

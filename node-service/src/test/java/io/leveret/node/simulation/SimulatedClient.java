@@ -247,7 +247,7 @@ final class SimulatedClient {
             properties = node.cluster.duplicates.withKey(properties);
         }
         byte[] body = bodyOf(node.cluster, channel.key, number);
-        channel.core.publish(number, new Message("x", "q", properties, body, isPersistent), now);
+        channel.core.publish(number, new Message("x", "q", properties, body, isPersistent), false, false, now);
     }
 
     /** Each publish has a body of its own. Some are long, if a real journal has to release files. */

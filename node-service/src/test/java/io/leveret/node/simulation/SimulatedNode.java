@@ -1,6 +1,7 @@
 package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -260,10 +261,7 @@ final class SimulatedNode {
     void send(int to, boolean isBulk, long incarnation, ReplicaMessage message) {
         cluster.trace(() -> "   " + number + " → " + to + " " + message);
         cluster.network.send(
-                index(),
-                to - 1,
-                isBulk,
-                new SimulatedCluster.Bytes(incarnation, true, ReplicaMessageCodec.encode(message)));
+                index(), to - 1, isBulk, new SimulatedCluster.Bytes(incarnation, true, Seams.encode(message)));
     }
 
     /** Sends a message to the client side of a consumer. */
@@ -303,7 +301,7 @@ final class SimulatedNode {
         noticePeer(from);
         if (packet.content() instanceof SimulatedCluster.Bytes bytes) {
             if (bytes.isReplica()) {
-                ReplicaMessage message = ReplicaMessageCodec.decode(bytes.content(), 0, bytes.content().length);
+                ReplicaMessage message = ReplicaMessageCodec.decode(new RecordReader(bytes.content()));
                 if (replica != null && isReady && replica.stream.incarnation() == bytes.incarnation()) {
                     inBatch(() -> replica.received(from, message));
                 }

@@ -10,6 +10,7 @@ import io.leveret.model.control.Credentials;
 import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.Account;
 import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.ChainLink;
@@ -194,7 +195,8 @@ class StompConnectionTest extends StompFixture {
                 Duration.ZERO,
                 false,
                 Duration.ZERO,
-                Set.of()));
+                Set.of(),
+                AuthFixtures.RECHECK_INTERVAL));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.leveret.node.StoredNode;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.journal.CheckpointReader;
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.RecoveryVisitor;
 import io.leveret.node.runtime.FileTree;
@@ -151,7 +152,7 @@ class StoredVersionsTest {
     /** Only the recovery reads the records. It must not hand their replica over for repair. */
     @Test
     void aRecordOfAQueue() throws IOException {
-        try (FileJournal journal = FileJournal.open(
+        try (FileJournal journal = JournalFixtures.open(
                 data.resolve("journal"), JournalSizes.STANDARD, new SystemClock(), new RecordedFaults())) {
             journal.recover(new Unread());
             journal.append(1, LATER, 0, ByteBuffer.wrap(new byte[] {LATER}));

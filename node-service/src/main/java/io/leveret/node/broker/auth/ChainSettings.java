@@ -26,28 +26,4 @@ public record ChainSettings(
         Duration recheckInterval) {
 
     public static final int DEFAULT_RECHECK_SECONDS = 300;
-
-    public ChainSettings(
-            List<ChainLink> chain,
-            Map<String, BackendSettings> backends,
-            Set<String> cached,
-            Duration cacheTime,
-            boolean cachesRefusals,
-            @Nullable Duration expiryGrace,
-            Set<String> loopbackUsers) {
-        this(
-                chain,
-                backends,
-                cached,
-                cacheTime,
-                cachesRefusals,
-                expiryGrace,
-                loopbackUsers,
-                Duration.ofSeconds(DEFAULT_RECHECK_SECONDS));
-    }
-
-    public static ChainSettings internal(Set<String> loopbackUsers) {
-        return new ChainSettings(
-                List.of(ChainLink.INTERNAL), Map.of(), Set.of(), Duration.ZERO, false, Duration.ZERO, loopbackUsers);
-    }
 }

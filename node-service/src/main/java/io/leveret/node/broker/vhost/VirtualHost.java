@@ -217,10 +217,6 @@ public final class VirtualHost {
                 .thenCompose(ignored -> exchanges.unbind(binding(exchange, Kind.QUEUE, queue, key, args)));
     }
 
-    public CompletionStage<Void> declareExchange(ExchangeDefinition exchange) {
-        return declareExchange(exchange, null);
-    }
-
     /** Declares an exchange. If {@code absentError} is not null, fails with it instead of creating the exchange. */
     public CompletionStage<Void> declareExchange(ExchangeDefinition exchange, @Nullable RuntimeException absentError) {
         return exchanges.declare(exchange, absentError);

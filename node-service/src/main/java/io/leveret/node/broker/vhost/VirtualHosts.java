@@ -26,7 +26,7 @@ public final class VirtualHosts {
     private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
     private final InternalPublisher tracer;
     private final InternalPublisher eventPublisher;
-    private final RouteCache routeCache = new RouteCache();
+    final RouteCache routeCache = new RouteCache();
     private final ConcurrentMap<VhostName, VirtualHost> vhosts = new ConcurrentHashMap<>();
 
     public VirtualHosts(VhostServices services) {
@@ -60,10 +60,6 @@ public final class VirtualHosts {
 
     private MessagePool memory() {
         return services.publishing().memory();
-    }
-
-    RouteCache routeCache() {
-        return routeCache;
     }
 
     /** The name of the cluster, which is the same on all nodes. */

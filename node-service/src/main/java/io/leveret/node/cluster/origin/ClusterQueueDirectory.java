@@ -49,7 +49,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     private static final long READY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final OriginContext context;
-    private final RemoteQueueService remoteService;
+    final RemoteQueueService remoteService;
     private final LeaderQueryClient queries;
     private final ConcurrentHashMap<QueueName, ClusterQueue> queues = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ClusterQueue> byIncarnation = new ConcurrentHashMap<>();
@@ -224,10 +224,6 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue != null) {
             queue.dispatchToOrigin(caller, message);
         }
-    }
-
-    RemoteQueueService remoteService() {
-        return remoteService;
     }
 
     int localNodeNumber() {

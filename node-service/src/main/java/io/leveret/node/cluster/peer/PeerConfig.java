@@ -29,9 +29,4 @@ public record PeerConfig(
             throw new IllegalArgumentException("the peer timeout is too short: " + peerTimeoutMillis);
         }
     }
-
-    public PeerConfig(
-            NodeName self, long boot, InetSocketAddress listenAddress, byte[] secret, long peerTimeoutMillis) {
-        this(self, boot, listenAddress, secret, peerTimeoutMillis, null);
-    }
 }

@@ -184,10 +184,6 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return self;
     }
 
-    List<RaftPeer> initialVoters() {
-        return initialVoters;
-    }
-
     RaftServer.@Nullable Division division() {
         try {
             return server.getDivision(groupId);

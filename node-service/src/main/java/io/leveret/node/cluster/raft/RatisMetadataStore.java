@@ -536,11 +536,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Writes a snapshot immediately, in addition to the automatic ones. */
-    CompletionStage<?> takeSnapshot() {
-        return raft.takeSnapshot();
-    }
-
     /** Closes the store. Pending requests fail with an unknown outcome. */
     @Override
     public void close() throws IOException {

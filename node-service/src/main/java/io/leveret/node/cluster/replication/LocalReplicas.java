@@ -26,7 +26,6 @@ import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +64,7 @@ public final class LocalReplicas {
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final ReplicaRegistry replicas = new ReplicaRegistry();
+    final ReplicaRegistry replicas = new ReplicaRegistry();
     private final ReplicaContext context;
     private final List<ReplicaLoop> loops;
     private final AssignedReplicas assigned;
@@ -448,14 +447,5 @@ public final class LocalReplicas {
             }
         }
         return failures;
-    }
-
-    /** Returns the sorted names of the queues that this node leads. May be called from any thread. */
-    public List<QueueName> ledQueues() {
-        return replicas.all().stream()
-                .filter(LocalReplica::isLeading)
-                .map(LocalReplica::name)
-                .sorted(Comparator.naturalOrder())
-                .toList();
     }
 }

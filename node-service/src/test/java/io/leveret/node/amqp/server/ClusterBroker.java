@@ -9,11 +9,10 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.LoggedErrors;
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -33,6 +32,7 @@ import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapBudget;
@@ -108,10 +108,11 @@ final class ClusterBroker implements AutoCloseable {
             SecureRandomness randomness = new SecureRandomness();
             EventLoops loops = opened(new EventLoops(2, faults));
             FileJournal journal =
-                    opened(FileJournal.open(directory.resolve(name.value()), JournalSizes.SMALL, clock, faults));
+                    opened(JournalFixtures.open(directory.resolve(name.value()), JournalSizes.SMALL, clock, faults));
             store = opened(metadata.node(name, 1, UUID.randomUUID()));
             transport = opened(new NettyPeerTransport(
-                    new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000),
+                    new PeerConfig(
+                            name, 1, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000, null),
                     loops,
                     randomness));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
@@ -130,11 +131,11 @@ final class ClusterBroker implements AutoCloseable {
                             new Authenticator(
                                     new Permissions(store),
                                     Runnable::run,
-                                    ChainSettings.internal(Set.of()),
+                                    AuthFixtures.internalChain(Set.of()),
                                     clock,
                                     loops.next()),
                             new Permissions(store),
-                            RemoteUsageProvider.NO_OTHER_NODES,
+                            AuthFixtures.NO_OTHER_NODES,
                             new MessagePool(HeapBudget.MESSAGES::bytes),
                             TestSpools.withoutDisk(),
                             () -> false),

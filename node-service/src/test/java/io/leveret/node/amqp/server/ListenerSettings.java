@@ -1,6 +1,7 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.model.Networks;
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
@@ -16,7 +17,7 @@ public final class ListenerSettings {
     private ServerLimits limits = ServerLimits.defaults(Long.MAX_VALUE);
     private TlsConfig tls;
     private Networks proxies;
-    ChainSettings auth = ChainSettings.internal(Set.of("guest"));
+    ChainSettings auth = AuthFixtures.internalChain(Set.of("guest"));
 
     public ListenerSettings withSettleTimeout(long millis) {
         settleTimeoutMillis = millis;

@@ -6,10 +6,10 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.auth.AuthFixtures;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.RemoteUsageProvider;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
@@ -82,7 +82,7 @@ public final class MemoryBroker implements AutoCloseable {
                         vhosts,
                         authenticator,
                         permissions,
-                        RemoteUsageProvider.NO_OTHER_NODES,
+                        AuthFixtures.NO_OTHER_NODES,
                         memory,
                         TestSpools.withoutDisk(),
                         this::askDisk),

@@ -19,11 +19,11 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
-import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.runtime.NodeClock;
@@ -94,7 +94,7 @@ public final class MemoryQueue implements QueueHandle {
                         DeliveryMemory.standalone(),
                         store -> new ManualForwarder(executor, store, (id, message, confirm) -> confirm.run()),
                         new KeyMemory(0),
-                        Inheritance.unknown(MessageId.ZERO),
+                        QueueFixtures.unknownInheritance(MessageId.ZERO),
                         end),
                 QueueSettings.of(definition.arguments(), Map.of()));
     }
@@ -177,7 +177,7 @@ public final class MemoryQueue implements QueueHandle {
     public CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {
         return askAfterPublishes(subscriber.executor(), () -> {
             wasWritableWhileOpening = subscriber.isWritable();
-            return new Handed(subscriber.executor(), leader.subscribe(subscriber, options));
+            return new Handed(subscriber.executor(), leader.subscribe(subscriber, options, null));
         });
     }
 

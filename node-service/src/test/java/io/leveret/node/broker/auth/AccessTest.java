@@ -33,7 +33,7 @@ class AccessTest {
     private final InMemoryDefinitions definitions = new InMemoryDefinitions();
     private final Permissions permissions = new Permissions(definitions);
     private final Authenticator authenticator =
-            new Authenticator(permissions, Runnable::run, ChainSettings.internal(Set.of("guest")), clock, clock);
+            new Authenticator(permissions, Runnable::run, AuthFixtures.internalChain(Set.of("guest")), clock, clock);
 
     @BeforeEach
     void users() {
@@ -215,7 +215,7 @@ class AccessTest {
                     tasks.incrementAndGet();
                     task.run();
                 },
-                ChainSettings.internal(Set.of()),
+                AuthFixtures.internalChain(Set.of()),
                 clock,
                 clock);
         assertThat(counting.logIn("ro", new byte[] {1}, HERE)
@@ -256,7 +256,7 @@ class AccessTest {
                 task -> {
                     throw new RejectedExecutionException();
                 },
-                ChainSettings.internal(Set.of()),
+                AuthFixtures.internalChain(Set.of()),
                 clock,
                 clock);
         assertThat(busy.logIn("ro", new byte[] {1}, HERE).toCompletableFuture())

@@ -25,8 +25,8 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.core.DeadLetterForwarder;
 import io.leveret.node.broker.queue.core.DeadLetterStore;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.PublishSource;
 import io.leveret.node.broker.vhost.StoredQueue;
 import io.leveret.node.broker.vhost.TestPublishing;
@@ -107,7 +107,7 @@ class DeadLetterRouterTest {
 
         @Override
         public LiveMessage find(MessageId id) {
-            return LiveMessage.of(id, new QueueEvent.Published(messages.get(id), null, 0, false));
+            return LiveMessage.of(id, QueueFixtures.published(messages.get(id), null, 0, false));
         }
 
         @Override

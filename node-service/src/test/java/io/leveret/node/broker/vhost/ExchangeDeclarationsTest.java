@@ -14,32 +14,32 @@ import org.junit.jupiter.api.Test;
 class ExchangeDeclarationsTest extends VhostFixture {
     @Test
     void declaringAnExchangeChecksItsNameTypeAndArguments() {
-        now(vhost.declareExchange(exchange("e", "direct")));
-        now(vhost.declareExchange(exchange("e", "direct", "unknown", 1)));
-        now(vhost.declareExchange(exchange("amq.direct", "direct")));
+        now(vhost.declareExchange(exchange("e", "direct"), null));
+        now(vhost.declareExchange(exchange("e", "direct", "unknown", 1), null));
+        now(vhost.declareExchange(exchange("amq.direct", "direct"), null));
         now(vhost.declareExchangePassive("e"));
         assertRefused(
-                vhost.declareExchange(exchange("e", "topic")),
+                vhost.declareExchange(exchange("e", "topic"), null),
                 Kind.PRECONDITION_FAILED,
                 "inequivalent arg 'type' for exchange 'e' in vhost '/': received 'topic' but current is 'direct'");
         assertRefused(
-                vhost.declareExchange(exchange("b", "bogus")),
+                vhost.declareExchange(exchange("b", "bogus"), null),
                 Kind.PRECONDITION_FAILED,
                 "unknown exchange type 'bogus'");
         assertRefused(
-                vhost.declareExchange(exchange("b", "x-random")),
+                vhost.declareExchange(exchange("b", "x-random"), null),
                 Kind.PRECONDITION_FAILED,
                 "unknown exchange type 'x-random'");
         assertRefused(
-                vhost.declareExchange(exchange("amq.mine", "direct")),
+                vhost.declareExchange(exchange("amq.mine", "direct"), null),
                 Kind.ACCESS_REFUSED,
                 "exchange name 'amq.mine' contains reserved prefix 'amq.*'");
         assertRefused(
-                vhost.declareExchange(exchange("xe3", "direct", "alternate-exchange", 5)),
+                vhost.declareExchange(exchange("xe3", "direct", "alternate-exchange", 5), null),
                 Kind.PRECONDITION_FAILED,
                 "invalid type 'signedint' for arg 'alternate-exchange' in exchange 'xe3' in vhost '/'");
         assertRefused(vhost.declareExchangePassive("nosuch"), Kind.NOT_FOUND, "no exchange 'nosuch' in vhost '/'");
-        now(vhost.declareExchange(exchange("a\nb", "direct")));
+        now(vhost.declareExchange(exchange("a\nb", "direct"), null));
         now(vhost.declareExchangePassive("ab"));
     }
 
@@ -48,7 +48,7 @@ class ExchangeDeclarationsTest extends VhostFixture {
         String reason = "operation not permitted on the default exchange";
         declare("q");
         for (CompletionStage<?> stage : List.of(
-                vhost.declareExchange(exchange("", "direct")),
+                vhost.declareExchange(exchange("", "direct"), null),
                 vhost.declareExchangePassive(""),
                 vhost.deleteExchange("", false),
                 vhost.bindQueue("q", "", "k", Map.of(), ME),
@@ -61,7 +61,7 @@ class ExchangeDeclarationsTest extends VhostFixture {
 
     @Test
     void deletingAnExchangeChecksItsUse() {
-        now(vhost.declareExchange(exchange("e", "direct")));
+        now(vhost.declareExchange(exchange("e", "direct"), null));
         declare("q");
         now(vhost.bindQueue("q", "e", "k", Map.of(), ME));
         assertRefused(vhost.deleteExchange("e", true), Kind.PRECONDITION_FAILED, "exchange 'e' in vhost '/' in use");

@@ -223,7 +223,7 @@ class QueueDeclarationsTest extends VhostFixture {
         definitions.setUnavailable(true);
         assertRefused(vhost.declareQueue(queue("q"), ME), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.declareQueuePassive("q", ME), Kind.INTERNAL_ERROR, "no majority");
-        assertRefused(vhost.declareExchange(exchange("e", "direct")), Kind.INTERNAL_ERROR, "no majority");
+        assertRefused(vhost.declareExchange(exchange("e", "direct"), null), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.declareExchangePassive("e"), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.bindQueue("q", "e", "", Map.of(), ME), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.deleteQueue("q", false, false, ME), Kind.INTERNAL_ERROR, "no majority");

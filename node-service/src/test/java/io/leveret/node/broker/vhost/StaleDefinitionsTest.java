@@ -21,7 +21,7 @@ class StaleDefinitionsTest extends VhostFixture {
 
     @BeforeEach
     void declareAll() {
-        now(vhost.declareExchange(EVENTS));
+        now(vhost.declareExchange(EVENTS, null));
         now(vhost.declareQueue(queue("q"), ME));
         now(vhost.bindQueue("q", "events", "#", Map.of(), ME));
     }
@@ -32,7 +32,7 @@ class StaleDefinitionsTest extends VhostFixture {
         definitions.setPropagation(propagated);
 
         List<CompletionStage<?>> responses = List.of(
-                vhost.declareExchange(EVENTS),
+                vhost.declareExchange(EVENTS, null),
                 vhost.declareExchangePassive("events"),
                 vhost.declareQueue(queue("q"), ME),
                 vhost.declareQueuePassive("q", ME),

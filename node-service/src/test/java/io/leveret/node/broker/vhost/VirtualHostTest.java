@@ -63,8 +63,8 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void neitherTheDefaultExchangeNorAStoredBindingReachesInternalQueues() {
         declare(QueueKind.STANDBY_NAME);
-        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
-        now(vhost.declareExchange(exchange("detour", "direct", "alternate-exchange", "")));
+        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct"), null));
+        now(vhost.declareExchange(exchange("detour", "direct", "alternate-exchange", ""), null));
         for (String each : List.of(QueueKind.STANDBY_NAME, "amq.delayed.later")) {
             assertThat(routed("", each)).isEmpty();
             assertThat(routed("", "nosuch", "CC", List.of(each))).isEmpty();
@@ -92,7 +92,7 @@ class VirtualHostTest extends VhostFixture {
         definitions.agree(FeatureFlags.changeToEnable(Feature.INTERNAL_QUEUES.flag()));
 
         declare("a");
-        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
+        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct"), null));
         assertRefused(vhost.declareQueue(queue("b"), ME), Kind.PRECONDITION_FAILED, full.formatted("b"));
     }
 
@@ -107,7 +107,7 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void cachedRoutesThroughOtherExchangesFollowTheirChanges() {
         declare("a");
-        now(vhost.declareExchange(exchange("e", "fanout")));
+        now(vhost.declareExchange(exchange("e", "fanout"), null));
         now(vhost.bindExchange("e", "amq.topic", "#", Map.of()));
         assertThat(routed("amq.topic", "k")).isEmpty();
         now(vhost.bindQueue("a", "e", "", Map.of(), ME));
@@ -153,7 +153,7 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void internalExchangesRefusePublishesOfClients() {
         now(vhost.declareExchange(
-                new ExchangeDefinition(ExchangeName.of("/", "xint"), "fanout", true, false, true, Map.of())));
+                new ExchangeDefinition(ExchangeName.of("/", "xint"), "fanout", true, false, true, Map.of()), null));
         assertThatThrownBy(() -> routed("xint", "k"))
                 .isInstanceOfSatisfying(
                         BrokerException.class,
@@ -166,10 +166,10 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void theAlternateExchangeOfTheArgumentOverridesThePolicy() {
         declare("argument", "policy");
-        now(vhost.declareExchange(exchange("one", "direct", "alternate-exchange", "ae1")));
-        now(vhost.declareExchange(exchange("two", "direct")));
-        now(vhost.declareExchange(exchange("ae1", "fanout")));
-        now(vhost.declareExchange(exchange("ae2", "fanout")));
+        now(vhost.declareExchange(exchange("one", "direct", "alternate-exchange", "ae1"), null));
+        now(vhost.declareExchange(exchange("two", "direct"), null));
+        now(vhost.declareExchange(exchange("ae1", "fanout"), null));
+        now(vhost.declareExchange(exchange("ae2", "fanout"), null));
         now(vhost.bindQueue("argument", "ae1", "", Map.of(), ME));
         now(vhost.bindQueue("policy", "ae2", "", Map.of(), ME));
         assertThat(routed("two", "k")).isEmpty();
@@ -202,31 +202,31 @@ class VirtualHostTest extends VhostFixture {
             assertThat(admit(PublishSource.CLIENT, message("amq.topic", "k" + i))
                             .queues())
                     .hasSize(200);
-            assertThat(vhosts.routeCache().bytes()).isLessThanOrEqualTo(RouteCache.MAX_BYTES);
+            assertThat(vhosts.routeCache.bytes()).isLessThanOrEqualTo(RouteCache.MAX_BYTES);
         }
     }
 
     @Test
     void aFanoutHasOneRouteForAllKeysWhichGoesWithTheExchange() {
         declare("a");
-        now(vhost.declareExchange(exchange("news", "fanout")));
+        now(vhost.declareExchange(exchange("news", "fanout"), null));
         now(vhost.bindQueue("a", "news", "", Map.of(), ME));
         routed("news", "first");
-        long one = vhosts.routeCache().bytes();
+        long one = vhosts.routeCache.bytes();
 
         for (int i = 0; i < 100; i++) {
             assertThat(routed("news", "k" + i)).containsExactly("a");
         }
-        assertThat(vhosts.routeCache().bytes()).isPositive().isEqualTo(one);
+        assertThat(vhosts.routeCache.bytes()).isPositive().isEqualTo(one);
 
         now(vhost.deleteExchange("news", false));
-        assertThat(vhosts.routeCache().bytes()).isZero();
+        assertThat(vhosts.routeCache.bytes()).isZero();
     }
 
     @Test
     void aFanoutWithoutBindingsRoutesByTheKeysOfItsAlternate() {
         declare("a", "b");
-        now(vhost.declareExchange(exchange("news", "fanout", "alternate-exchange", "")));
+        now(vhost.declareExchange(exchange("news", "fanout", "alternate-exchange", ""), null));
 
         assertThat(routed("news", "a")).containsExactly("a");
         assertThat(routed("news", "b")).containsExactly("b");

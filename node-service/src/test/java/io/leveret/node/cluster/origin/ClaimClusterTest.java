@@ -295,7 +295,7 @@ class ClaimClusterTest {
         cluster.metadata.apply(new ClusterCommand.NodeDown(cluster.node("a").name, 1));
 
         assertThat(drain()).map(Delivery::body).containsExactly("m3", "m4");
-        await().until(() -> cluster.node("c").directory.remoteService().openSessionCount() == 1);
+        await().until(() -> cluster.node("c").directory.remoteService.openSessionCount() == 1);
     }
 
     @Test

@@ -185,7 +185,8 @@ final class ClusterFixture implements AutoCloseable {
             journal = disk.journal();
             store = metadata.node(name, boot, storeId);
             transport = new NettyPeerTransport(
-                    new PeerConfig(name, boot, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000),
+                    new PeerConfig(
+                            name, boot, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000, null),
                     loops,
                     new SecureRandomness());
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(

@@ -12,6 +12,7 @@ import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.runtime.HeldTimers;
 import io.leveret.node.runtime.SerialExecutor;
 import java.lang.ref.WeakReference;
@@ -48,8 +49,8 @@ class QueueEndsTest {
     }
 
     private static int open(ClusterFixture cluster) {
-        return cluster.node("a").directory.remoteService().openSessionCount()
-                + cluster.node("b").directory.remoteService().openSessionCount();
+        return cluster.node("a").directory.remoteService.openSessionCount()
+                + cluster.node("b").directory.remoteService.openSessionCount();
     }
 
     @Test
@@ -140,7 +141,7 @@ class QueueEndsTest {
             move(cluster, "b");
             await().untilAsserted(() -> assertThat(far.cancels).containsExactly(CancelReason.LEADER_CHANGED));
             await().untilAsserted(() -> assertThat(open(cluster)
-                            + cluster.node("c").directory.remoteService().openSessionCount())
+                            + cluster.node("c").directory.remoteService.openSessionCount())
                     .isZero());
         }
     }
@@ -156,7 +157,7 @@ class QueueEndsTest {
             CompletableFuture<Void> late = new CompletableFuture<>();
             cluster.node("a").hearNothingUntil(late);
             move(cluster, "b");
-            await().until(() -> cluster.node("a").directory.remoteService().openSessionCount() == 0);
+            await().until(() -> cluster.node("a").directory.remoteService.openSessionCount() == 0);
             // Gives the former leader time to make a wrong proposal, which passes through its event loops several
             // times.
             for (int turn = 0; turn < 8; turn++) {
@@ -232,7 +233,7 @@ class QueueEndsTest {
         try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             // A subscriber that comes before the leader tries again by a timer, and timers do not run in this test.
-            await().until(() -> cluster.node("a").replicas.ledQueues().size() == 1);
+            await().until(() -> ReplicaProbe.leaders(cluster.node("a").replicas).size() == 1);
             HeldTimers noted = new HeldTimers(cluster.node("a").loop(1), false);
             TestPublisher publisher = new TestPublisher(cluster.node("a").queue("q"), noted);
             TestSubscriber subscriber = new TestSubscriber(cluster.node("a").queue("q"), noted).start(10);
@@ -303,7 +304,7 @@ class QueueEndsTest {
                 busy.complete(null);
             }
             ready.get(60, TimeUnit.SECONDS);
-            assertThat(cluster.node("a").replicas.ledQueues()).hasSize(1);
+            assertThat(ReplicaProbe.leaders(cluster.node("a").replicas)).hasSize(1);
         }
     }
 }

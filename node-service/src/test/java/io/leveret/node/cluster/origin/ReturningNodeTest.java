@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.journal.CheckpointReader;
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.RecoveryVisitor;
 import io.leveret.node.runtime.RecordedFaults;
@@ -85,7 +87,7 @@ class ReturningNodeTest {
 
     /** Fills the log far beyond its limit, with records of a stream that is dropped afterwards. */
     private static void fillWithDropped(Path data, RecordedFaults faults) throws IOException {
-        try (FileJournal journal = FileJournal.open(data, JournalSizes.SMALL, new SystemClock(), faults)) {
+        try (FileJournal journal = JournalFixtures.open(data, JournalSizes.SMALL, new SystemClock(), faults)) {
             journal.recover(new NobodyVisited());
             for (int record = 0; record < 100; record++) {
                 // The type of a paged message, whose content a start does not read.
@@ -151,7 +153,7 @@ class ReturningNodeTest {
             cluster.node("a").store().cutOff();
             cluster.metadata.apply(new ClusterCommand.NodeDown(A, cluster.node("a").boot));
             cluster.awaitInSync("q", "b");
-            assertThat(cluster.node("a").replicas.ledQueues()).hasSize(1);
+            assertThat(ReplicaProbe.leaders(cluster.node("a").replicas)).hasSize(1);
 
             // No other change follows that could tell the node.
             cluster.node("a").store().catchUp();
@@ -159,7 +161,7 @@ class ReturningNodeTest {
             await().until(() -> cluster.metadata.image().isLive(A));
             cluster.awaitInSync("q", "a", "b");
             assertThat(cluster.leader("q")).isEqualTo("b");
-            assertThat(cluster.node("a").replicas.ledQueues()).isEmpty();
+            assertThat(ReplicaProbe.leaders(cluster.node("a").replicas)).isEmpty();
             publisher.publish(10, "m", true);
             await().until(() -> publisher.confirmed.size() == 20);
             cluster.awaitHeld(20, "q", "a", "b");

@@ -53,7 +53,12 @@ class PeerLinkTest {
         End(NodeName name, String secret, long silenceMillis, long waitingBytesMax) {
             transport = new NettyPeerTransport(
                     new PeerConfig(
-                            name, 3, new InetSocketAddress("127.0.0.1", 0), secret.getBytes(UTF_8), silenceMillis),
+                            name,
+                            3,
+                            new InetSocketAddress("127.0.0.1", 0),
+                            secret.getBytes(UTF_8),
+                            silenceMillis,
+                            null),
                     loops,
                     new SecureRandomness(),
                     waitingBytesMax);

@@ -43,7 +43,7 @@ class GroupedProposalsTest extends MetadataStores {
         }
 
         // One node starts from a snapshot, the others from the log.
-        get(first.takeSnapshot());
+        get(first.raft().takeSnapshot());
         for (String each : NAMES) {
             stop(each);
         }

@@ -41,7 +41,7 @@ class LogAppenderMonitorTest extends MetadataStores {
                 .findFirst()
                 .orElseThrow();
         get(leader.submit(vhost("in the snapshot")));
-        get(leader.takeSnapshot());
+        get(leader.raft().takeSnapshot());
         get(leader.submit(vhost("in the log")));
         await().until(() -> stores.get(away).image().vhost(new VhostName("in the log")) != null);
         stop(away);

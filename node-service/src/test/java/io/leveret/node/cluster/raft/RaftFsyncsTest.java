@@ -22,7 +22,7 @@ class RaftFsyncsTest extends MetadataStores {
         FileTree.delete(directory.resolve(follower));
         for (RatisMetadataStore each : stores.values()) {
             get(each.submit(vhost("v")));
-            get(each.takeSnapshot());
+            get(each.raft().takeSnapshot());
         }
         String group = settings(follower).groupDirectory(0).toString();
 

@@ -109,7 +109,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         assertThat(one.image().vhosts()).hasSize(220);
 
         // All nodes stop and start again: first from the log alone, then from a snapshot.
-        get(one.takeSnapshot());
+        get(one.raft().takeSnapshot());
         for (String name : List.copyOf(stores.keySet())) {
             stop(name);
         }
@@ -372,7 +372,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         get(start("a@host"));
         RatisMetadataStore store = stores.get("a@host");
         get(store.submit(vhost("v")));
-        get(store.takeSnapshot());
+        get(store.raft().takeSnapshot());
         stop("a@host");
         corrupt("a@host", "snapshot\\.\\d+_\\d+");
         assertThatThrownBy(() -> start("a@host"))

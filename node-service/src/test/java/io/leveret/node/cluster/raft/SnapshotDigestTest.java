@@ -16,7 +16,7 @@ class SnapshotDigestTest extends MetadataStores {
         String node = leader();
         for (String vhost : List.of("older", "newer")) {
             get(stores.get(node).submit(vhost(vhost)));
-            get(stores.get(node).takeSnapshot());
+            get(stores.get(node).raft().takeSnapshot());
         }
         Path digest = Path.of(
                 stores.get(node)

@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.runtime.FileTree;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -42,7 +43,7 @@ class StuckLeaderTest extends MetadataStores {
                         raft.self(),
                         raft.division().getGroup().getGroupId(),
                         1,
-                        raft.initialVoters()));
+                        List.copyOf(raft.division().getGroup().getPeers())));
     }
 
     private static Object field(Object of, String name) throws ReflectiveOperationException {

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
@@ -16,6 +17,7 @@ import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.journal.CheckpointBytes;
 import io.leveret.node.journal.CheckpointWriter;
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.ManualExecutor;
@@ -52,7 +54,7 @@ class ReplicaDiskTest {
     private final RecordedFaults faults = new RecordedFaults();
 
     private FileJournal open() throws IOException {
-        return FileJournal.open(directory, JournalSizes.SMALL, new SystemClock(), faults);
+        return JournalFixtures.open(directory, JournalSizes.SMALL, new SystemClock(), faults);
     }
 
     private ReplicaDisk disk(FileJournal journal, ReplicaState state) {
@@ -125,7 +127,7 @@ class ReplicaDiskTest {
         ReplicaState losing = new ReplicaState(true);
         losing.apply(new ReplicaRecord.Queued(
                 new MessageId(3, 1),
-                new QueueEvent.Published(new Message("x", "q", new byte[2], new byte[3], true), null, 0, false)));
+                QueueFixtures.published(new Message("x", "q", new byte[2], new byte[3], true), null, 0, false)));
         JournalRecovery recovery = new JournalRecovery();
         for (long stream = 1; stream <= 3; stream++) {
             byte[] state = Seams.checkpoint(stream == 2 ? losing : new ReplicaState(true));
@@ -183,7 +185,7 @@ class ReplicaDiskTest {
             ReplicaDisk disk = disk(journal, state);
             executor.inside(() -> {
                 disk.startStream();
-                state.apply(new ReplicaRecord.Queued(id, new QueueEvent.Published(message, null, 0, false)));
+                state.apply(new ReplicaRecord.Queued(id, QueueFixtures.published(message, null, 0, false)));
                 disk.pageOut(state.queue().live().get(id), message);
                 disk.reclaim(asked);
             });

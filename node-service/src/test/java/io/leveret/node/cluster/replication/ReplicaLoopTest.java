@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.journal.FileJournal;
+import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.RecordedFaults;
@@ -26,7 +27,7 @@ class ReplicaLoopTest {
     /** The journal may write a record before the slow event loop adds the replica to those that wait for it. */
     @Test
     void aReplicaThatWaitsForADurableRecordIsNotifiedToo() throws Exception {
-        try (FileJournal journal = FileJournal.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
+        try (FileJournal journal = JournalFixtures.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
             journal.recover(new JournalRecovery());
             ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
             journal.addDurableListener(position -> loop.onDurable());
@@ -60,7 +61,7 @@ class ReplicaLoopTest {
 
     @Test
     void anIdleReplicaGetsFewTicksUntilItWakes() throws Exception {
-        try (FileJournal journal = FileJournal.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
+        try (FileJournal journal = JournalFixtures.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
             ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
             List<Long> ticks = new ArrayList<>();
             ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {

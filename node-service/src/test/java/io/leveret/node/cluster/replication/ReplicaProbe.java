@@ -27,6 +27,11 @@ public final class ReplicaProbe {
         return QueuePolicy.modeOf(role);
     }
 
+    /** Returns the replicas that lead their queue. Thread-safe. */
+    public static List<LocalReplica> leaders(LocalReplicas node) {
+        return node.replicas.all().stream().filter(LocalReplica::isLeading).toList();
+    }
+
     /** The number of messages that the replica holds. */
     public static long held(LocalReplica replica) {
         return replica.state().queue().live().count();

@@ -41,7 +41,8 @@ class FailureDetectorTest {
 
     private NettyPeerTransport transport(NodeName name, long boot) {
         return new NettyPeerTransport(
-                new PeerConfig(name, boot, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000),
+                new PeerConfig(
+                        name, boot, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000, null),
                 loops,
                 new SecureRandomness());
     }

@@ -20,11 +20,6 @@ public record Inheritance(
         long sinceEpoch,
         boolean isPlanned) {
 
-    /** Returns the inheritance of a leader that knows nothing about earlier deliveries. */
-    public static Inheritance unknown(MessageId lastId) {
-        return new Inheritance(lastId, null, lastId, Long.MAX_VALUE, false);
-    }
-
     /** Returns a copy in which exactly these messages were delivered. */
     public Inheritance withDelivered(IdRangeSet ids) {
         return new Inheritance(lastId, ids, ids.isEmpty() ? MessageId.ZERO : ids.last(), sinceEpoch, isPlanned);

@@ -49,11 +49,6 @@ public sealed interface QueueEvent {
                 long expiresAtMillis) {
             this(message, publishId, floor, isResent, priority, expiresAtMillis, null, null);
         }
-
-        /** Creates the event for a message with no deadline or priority. */
-        public Published(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
-            this(message, publishId, floor, isResent, 0, LiveMessage.NEVER);
-        }
     }
 
     /** Permanently removes messages. A replica that never had one of them only records its id as seen. */

@@ -253,12 +253,10 @@ public final class QueueLeader {
         return !settings.isAtLeastOnce() && deadLetters.hasInFlight();
     }
 
-    /** Opens a subscription, or throws {@code SubscriptionRefusedException} if it conflicts with exclusive use. */
-    public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
-        return subscribe(subscriber, options, null);
-    }
-
-    /** Like {@link #subscribe(Subscriber, SubscriptionOptions)}, for a consumer that may have had another leader. */
+    /**
+     * Opens a subscription, or throws {@code SubscriptionRefusedException} if it conflicts with exclusive use. A
+     * consumer that has had another leader may pass a claim.
+     */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options, @Nullable Claim claim) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);

@@ -96,14 +96,9 @@ public final class OriginCore {
         return pendingCount;
     }
 
-    /** Adds a publish. Its number must be higher than all previous ones. */
-    public void publish(long number, Message message, long nowNanos) {
-        publish(number, message, false, false, nowNanos);
-    }
-
     /**
-     * Adds a publish. {@code isResent} is true if the message was sent before under another number or channel.
-     * {@code mayLinger} applies only if it can be sent immediately.
+     * Adds a publish, whose number must be higher than all previous ones. {@code isResent} is true if the message was
+     * sent before under another number or channel. {@code mayLinger} applies only if it can be sent immediately.
      */
     public void publish(long number, Message message, boolean isResent, boolean mayLinger, long nowNanos) {
         add(number, message, isResent, mayLinger, nowNanos);

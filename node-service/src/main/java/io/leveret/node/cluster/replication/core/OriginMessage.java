@@ -54,18 +54,6 @@ public sealed interface OriginMessage {
         /** Value of {@code firstEpoch} for a message that was published before under another publish number. */
         static final long BEFORE_ALL_EPOCHS = -1;
 
-        /** Creates a publish that does not linger. */
-        Publish(
-                ChannelKey channel,
-                long epoch,
-                long session,
-                long number,
-                long floor,
-                long firstEpoch,
-                Message message) {
-            this(channel, epoch, session, number, floor, firstEpoch, message, false);
-        }
-
         /** Returns this publish with a persistent message, for queues that persist everything. */
         Publish asPersistent() {
             return message.isPersistent()

@@ -40,12 +40,6 @@ public final class ReplicaMessageCodec {
 
     private ReplicaMessageCodec() {}
 
-    public static byte[] encode(ReplicaMessage message) {
-        RecordWriter out = new RecordWriter(128);
-        encodeToBuffers(message).forEach(out::putBuffer);
-        return out.toByteArray();
-    }
-
     /** Encodes a message as a list of buffers, which wrap the bodies of a backfill or merge without copying them. */
     public static List<ByteBuffer> encodeToBuffers(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
@@ -199,12 +193,7 @@ public final class ReplicaMessageCodec {
         return copies;
     }
 
-    /** Decodes one message. Throws {@link CodecException} if the bytes are invalid. */
-    public static ReplicaMessage decode(byte[] bytes, int offset, int length) {
-        return decode(new RecordReader(bytes, offset, length));
-    }
-
-    /** Decodes one message, which must consume all of the reader's bytes. */
+    /** Decodes one message, which must consume all of the reader's bytes, or throws {@link CodecException}. */
     public static ReplicaMessage decode(RecordReader in) {
         int type = in.getByte();
         long epoch = in.getVarint();

@@ -71,7 +71,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         budget = new MemoryBudget(budgetBytes);
         bodies = new ResidentBodies(state.live(), budget, position -> position <= durable);
         for (int i = 1; i <= inherited; i++) {
-            append(new QueueEvent.Published(message("old" + i), null, 0, false));
+            append(QueueFixtures.published(message("old" + i), null, 0, false));
         }
         this.memory = memory;
         lead(settings);
@@ -100,7 +100,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
                         memory,
                         store -> sink.open(store),
                         keyMemory,
-                        Inheritance.unknown(last),
+                        QueueFixtures.unknownInheritance(last),
                         this),
                 settings);
     }
@@ -197,7 +197,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
 
     Client client(SubscriptionOptions options, ManualExecutor executor) {
         Client client = new Client(executor);
-        inside(() -> client.subscription = leader.subscribe(client, options));
+        inside(() -> client.subscription = leader.subscribe(client, options, null));
         return client;
     }
 

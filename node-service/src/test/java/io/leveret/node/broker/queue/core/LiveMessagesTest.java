@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LiveMessagesTest {
     private static LiveMessage entry(long epoch, long index, int bytes, boolean isPersistent) {
         Message message = new Message("", "q", new byte[2], new byte[bytes], isPersistent);
-        return LiveMessage.of(new MessageId(epoch, index), new QueueEvent.Published(message, null, 0, false));
+        return LiveMessage.of(new MessageId(epoch, index), QueueFixtures.published(message, null, 0, false));
     }
 
     @ParameterizedTest

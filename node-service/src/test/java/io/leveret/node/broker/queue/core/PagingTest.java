@@ -48,7 +48,7 @@ class PagingTest {
             assertThat(got).startsWith(number + ":" + (number - 1) + "x");
             client.subscription.settle(number, number, Settlement.ACK);
         };
-        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(100, false)));
+        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(100, false), null));
         for (int i = 0; i < 2000 && client.got.size() < 20_000; i++) {
             queue.loop.advanceMillis(1);
             queue.loop.inside(queue::fsync);
@@ -119,7 +119,7 @@ class PagingTest {
         assertThat(entry.message()).isNull();
         Message message = queue.disk.remove(entry.position());
         Client client = new Client(queue.loop);
-        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(0, false)));
+        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(0, false), null));
         queue.disk.put(1_000_000L, message);
         queue.state.live().setPosition(first, 1_000_000L);
         queue.loop.advanceMillis(20);
@@ -163,7 +163,7 @@ class PagingTest {
         Message large = LeaderFixture.message("x".repeat(1 << 20));
         for (int i = 1; i <= 50; i++) {
             MessageId id = new MessageId(1, i);
-            live.add(LiveMessage.of(id, new QueueEvent.Published(large, null, 0, false)));
+            live.add(LiveMessage.of(id, QueueFixtures.published(large, null, 0, false)));
             bodies.trim();
             // It is paged late, so the sweep has passed it.
             live.setPosition(id, i);
@@ -179,7 +179,7 @@ class PagingTest {
         ResidentBodies bodies = new ResidentBodies(live, budget, position -> true);
         for (int i = 1; i <= 1000; i++) {
             live.add(LiveMessage.of(
-                    new MessageId(1, i), new QueueEvent.Published(LeaderFixture.message(body(i)), null, 0, false)));
+                    new MessageId(1, i), QueueFixtures.published(LeaderFixture.message(body(i)), null, 0, false)));
         }
         bodies.trim();
         assertThat(live.residentCount()).isEqualTo(1000);

@@ -65,7 +65,7 @@ class QueueEventCodecTest {
     @Test
     void eachEventHasTheDocumentedBytes() {
         Message message = new Message("amq.topic", "kéy", new byte[] {0x10, 0, 2}, new byte[] {'h', 'i'}, true);
-        assertThat(hex(new Published(message, new PublishId(3, 7, 300, 5), 4, true)))
+        assertThat(hex(QueueFixtures.published(message, new PublishId(3, 7, 300, 5), 4, true)))
                 .isEqualTo("11" + "07" + "0307ac020504" + "09616d712e746f706963" + "046bc3a979" + "0302" + "100002"
                         + "6869");
         Message bare = new Message("", "q", new byte[2], new byte[0], false);

@@ -136,7 +136,7 @@ class QueueLeaderModelTest {
                 SubscriptionOptions options = new SubscriptionOptions(
                         "", "", random.nextInt(5) == 0, false, consumer.prefetch, false, Map.of());
                 consumer.isNoAck = options.isNoAck();
-                queue.loop.inside(() -> consumer.subscription = queue.leader.subscribe(consumer, options));
+                queue.loop.inside(() -> consumer.subscription = queue.leader.subscribe(consumer, options, null));
             } else if (kind == 33 && random.nextInt(8) == 0 && !isFar) {
                 queue.loop.inside(() -> {
                     queue.leader.purge();
@@ -162,8 +162,7 @@ class QueueLeaderModelTest {
         void merge() {
             MessageId id = new MessageId(1, merged++);
             String text = "merged" + merged;
-            LiveMessage entry =
-                    LiveMessage.of(id, new QueueEvent.Published(LeaderFixture.message(text), null, 0, true));
+            LiveMessage entry = LiveMessage.of(id, QueueFixtures.published(LeaderFixture.message(text), null, 0, true));
             queue.state.live().add(entry);
             messages.put(id, new Entry(text, true));
             ids.put(text, id);
@@ -181,7 +180,8 @@ class QueueLeaderModelTest {
             ManualExecutor.settle(queue.loop, queue.farLoop);
             consumers.forEach(Consumer::forgetAll);
             Consumer last = new Consumer(queue.loop, 0);
-            queue.loop.inside(() -> last.subscription = queue.leader.subscribe(last, LeaderFixture.options(0, false)));
+            queue.loop.inside(
+                    () -> last.subscription = queue.leader.subscribe(last, LeaderFixture.options(0, false), null));
             for (int round = 0; round < 10_000 && !messages.isEmpty(); round++) {
                 queue.loop.advanceMillis(1);
                 queue.loop.inside(() -> {

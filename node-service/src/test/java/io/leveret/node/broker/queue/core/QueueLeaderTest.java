@@ -237,7 +237,7 @@ class QueueLeaderTest {
         Client client = queue.consume(1);
         queue.inside(() -> {
             MessageId id = new MessageId(1, 7);
-            LiveMessage entry = LiveMessage.of(id, new QueueEvent.Published(message("old"), null, 0, false));
+            LiveMessage entry = LiveMessage.of(id, QueueFixtures.published(message("old"), null, 0, false));
             queue.state.live().add(entry.asRedelivered());
             queue.leader.onMerged(id);
             client.subscription.settle(1, 1, Settlement.ACK);
@@ -318,7 +318,7 @@ class QueueLeaderTest {
     void aRemoteSubscriberGetsBatchesWithinItsWindow() {
         LeaderFixture far = new LeaderFixture();
         Client client = new Client(far.farLoop);
-        far.loop.inside(() -> client.subscription = far.leader.subscribe(client, options(0, false)));
+        far.loop.inside(() -> client.subscription = far.leader.subscribe(client, options(0, false), null));
         int count = 4 * BatchLimits.DEFAULT.deliveriesInFlight();
         far.loop.inside(() -> {
             for (int i = 0; i < count; i++) {
@@ -339,7 +339,7 @@ class QueueLeaderTest {
     @Test
     void theBytesInFlightToARemoteSubscriberAreBounded() {
         Client client = new Client(queue.farLoop);
-        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(0, false)));
+        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(0, false), null));
         String large = "x".repeat((int) SubscriptionState.MAX_IN_FLIGHT_BYTES / 4);
         queue.loop.inside(() -> {
             for (int i = 0; i < 12; i++) {
@@ -360,7 +360,7 @@ class QueueLeaderTest {
         for (int i = 0; i < 3 * BatchLimits.DEFAULT.deliveriesPerTurn(); i++) {
             queue.publish("m");
         }
-        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(10, false)));
+        queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(10, false), null));
         assertThat(client.got).hasSize(BatchLimits.DEFAULT.deliveriesPerTurn());
         assertThat(queue.loop.waiting()).isEqualTo(1);
         queue.loop.runAll();

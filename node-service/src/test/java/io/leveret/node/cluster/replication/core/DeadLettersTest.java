@@ -34,7 +34,7 @@ class DeadLettersTest {
     }
 
     private void send(ChannelKey channel, long session, long number, Message deadLetter) {
-        target.core.onMessage(new OriginMessage.Publish(channel, 5, session, number, number, 0, deadLetter));
+        target.core.onMessage(new OriginMessage.Publish(channel, 5, session, number, number, 0, deadLetter, false));
     }
 
     private void settled(ChannelKey channel, long session, MessageId floor, IdRangeSet deadLetters) {
@@ -187,7 +187,7 @@ class DeadLettersTest {
                 log.add("finished");
             }
         });
-        origin.publish(1, deadLetter(4, 1), 0);
+        origin.publish(1, deadLetter(4, 1), false, false, 0);
         origin.tick(Long.MAX_VALUE / 4);
         origin.sendDeadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(log).isEmpty();

@@ -7,7 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import io.leveret.node.cluster.replication.core.copy.QueueCopySource;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
@@ -147,8 +147,8 @@ class LeaderCoreTest {
     void aPublishOutsideItsSessionIsIgnored() {
         LeaderFixture it = leader();
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
-        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 2, 1, 1, 0, message));
-        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 4, 1, 1, 1, 0, message));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 2, 1, 1, 0, message, false));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 4, 1, 1, 1, 0, message, false));
         it.core.setRefusingPublishes(true);
         it.publish(1, true);
         assertThat(it.taken()).containsExactly("not leader 2", "not leader 1", "not leader 1");
@@ -170,8 +170,8 @@ class LeaderCoreTest {
     void aResentPublishIsNewIfNoEarlierLeaderCanHaveDeliveredIt() {
         LeaderFixture it = leader();
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
-        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 5, message));
-        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 2, 1, 4, message));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 5, message, false));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 2, 1, 4, message, false));
         assertThat(it.state.queue().live().get(new MessageId(5, 1)).isRedelivered())
                 .isFalse();
         assertThat(it.state.queue().live().get(new MessageId(5, 2)).isRedelivered())
@@ -346,9 +346,8 @@ class LeaderCoreTest {
     @Test
     void aJoinWaitsForTheCommitOfTheComparedState() {
         for (boolean isRuleThere : new boolean[] {true, false}) {
-            ProtocolRules rules = isRuleThere
-                    ? ProtocolRules.ALL
-                    : ProtocolRules.allExcept(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON);
+            ProtocolRules rules =
+                    isRuleThere ? ProtocolRules.ALL : Seams.allExcept(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON);
             LeaderFixture it = new LeaderFixture(SETTINGS, rules, 2);
             it.hello(2, 1, MessageId.ZERO);
             it.publish(1, true);
@@ -407,7 +406,7 @@ class LeaderCoreTest {
                 List.of(
                         new ReplicaRecord.Queued(
                                 new MessageId(4, 1),
-                                new QueueEvent.Published(message, new PublishId(9, 1, 1, 1), 1, false)),
+                                QueueFixtures.published(message, new PublishId(9, 1, 1, 1), 1, false)),
                         new ReplicaRecord.MoveAnnounced(new MessageId(4, 2), true, 4, isSyncWanted, new IdRangeSet())),
                 2);
     }
@@ -434,7 +433,7 @@ class LeaderCoreTest {
         LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), ProtocolRules.ALL, 2);
         for (int number = 1; number <= 5; number++) {
             Message message = new Message("x", "q", new byte[400_000], new byte[0], true);
-            it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message));
+            it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message, false));
         }
         it.hello(3, 1, MessageId.ZERO);
         it.heldNothing(3, 1, new MessageId(5, 5));

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -98,7 +99,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     void publish(long number, boolean isPersistent) {
         Message message = new Message("x", "q", new byte[2], new byte[10], isPersistent);
-        core.onMessage(new OriginMessage.Publish(CHANNEL, 5, 1, number, 1, 0, message));
+        core.onMessage(new OriginMessage.Publish(CHANNEL, 5, 1, number, 1, 0, message, false));
     }
 
     MessageId settle(long index) {
@@ -195,7 +196,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
-        return core.append(new QueueEvent.Published(message, publishId, floor, isResent));
+        return core.append(QueueFixtures.published(message, publishId, floor, isResent));
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ class MergeBoundsTest {
             PublishId publishId = new PublishId(1, 1, 1, i);
             state.apply(new ReplicaRecord.Queued(
                     new MessageId(1, i),
-                    new QueueEvent.Published(message.withPublishId(publishId), publishId, i, false)));
+                    QueueFixtures.published(message.withPublishId(publishId), publishId, i, false)));
         }
         MirrorCore replica = new MirrorCore(2, 7, 1, 0, state, output);
         replica.updatePlacement(new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of()));

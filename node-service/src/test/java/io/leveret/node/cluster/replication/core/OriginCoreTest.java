@@ -47,10 +47,10 @@ class OriginCoreTest {
 
     @Test
     void everyNewLeaderGetsAllUnansweredPublishesInOrder() {
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         origin.updateLeader(2, 7, 1);
-        origin.publish(3, MESSAGE, 0);
-        origin.publish(4, MESSAGE, 0);
+        origin.publish(3, MESSAGE, false, false, 0);
+        origin.publish(4, MESSAGE, false, false, 0);
         assertThat(taken()).containsExactly("2:Open1", "2:1 floor 1", "2:3 floor 1", "2:4 floor 1");
         answer(1, 1, true);
         origin.updateLeader(3, 8, 1);
@@ -60,9 +60,9 @@ class OriginCoreTest {
     @Test
     void acksOfATransactionAreSentToEveryNewLeaderUntilTheyAreAnswered() {
         origin.updateLeader(2, 7, 1);
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         origin.settle(2, IdRangeSet.range(7, 1, 3), 0);
-        origin.publish(3, MESSAGE, 0);
+        origin.publish(3, MESSAGE, false, false, 0);
         assertThat(taken()).containsExactly("2:Open1", "2:1 floor 1", "2:Settle1", "2:3 floor 1");
         answer(1, 1, true);
         origin.updateLeader(3, 8, 1);
@@ -76,7 +76,7 @@ class OriginCoreTest {
 
     @Test
     void aNewConnectionOrARefusalStartsAnotherSession() {
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         origin.updateLeader(2, 7, 1);
         origin.updateLeader(2, 7, 1);
         assertThat(taken()).hasSize(2);
@@ -86,7 +86,7 @@ class OriginCoreTest {
         origin.retry();
         assertThat(taken()).as("the refusal of an older session is ignored").isEmpty();
         origin.onMessage(new OriginMessage.NotLeader(CHANNEL, 7, 2));
-        origin.publish(2, MESSAGE, 0);
+        origin.publish(2, MESSAGE, false, false, 0);
         assertThat(taken()).as("nothing is sent without a session").isEmpty();
         origin.retry();
         assertThat(taken()).containsExactly("2:Open3", "2:1! floor 1", "2:2 floor 1");
@@ -96,7 +96,7 @@ class OriginCoreTest {
     void onlyUnansweredPublishesAreAnswered() {
         origin.updateLeader(2, 7, 1);
         for (int number = 1; number <= 40; number++) {
-            origin.publish(number, MESSAGE, 0);
+            origin.publish(number, MESSAGE, false, false, 0);
         }
         taken();
         answer(3, 3, false);
@@ -109,9 +109,9 @@ class OriginCoreTest {
     @Test
     void whatOthersPublishAgainDoesNotReachTheNextLeader() {
         origin.updateLeader(2, 7, 1);
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         origin.updateLeader(ReplicaSet.NO_NODE, 0, 0);
-        origin.publish(2, MESSAGE, 0);
+        origin.publish(2, MESSAGE, false, false, 0);
         taken();
         origin.discardPending();
         origin.close();
@@ -122,8 +122,8 @@ class OriginCoreTest {
 
     @Test
     void aPublishBeyondItsDeadlineIsRefusedAndForgotten() {
-        origin.publish(1, MESSAGE, 0);
-        origin.publish(2, MESSAGE, 50);
+        origin.publish(1, MESSAGE, false, false, 0);
+        origin.publish(2, MESSAGE, false, false, 50);
         origin.tick(99);
         assertThat(taken()).isEmpty();
         origin.tick(100);
@@ -135,17 +135,17 @@ class OriginCoreTest {
     @Test
     void aDeletedQueueConfirmsEverything() {
         origin.updateLeader(2, 7, 1);
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         taken();
         origin.onQueueDeleted();
-        origin.publish(2, MESSAGE, 0);
+        origin.publish(2, MESSAGE, false, false, 0);
         assertThat(taken()).containsExactly("ack 1", "ack 2");
     }
 
     @Test
     void theLeaderIsToldOfAClosedChannelWhenAllIsAnswered() {
         origin.updateLeader(2, 7, 1);
-        origin.publish(1, MESSAGE, 0);
+        origin.publish(1, MESSAGE, false, false, 0);
         origin.close();
         taken();
         answer(1, 1, true);

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ class ProtocolRuleTest {
         Mirror(ProtocolRules rules) {
             core = new MirrorCore(1, 1, 1, 0, state, this, rules);
             ReplicaRecord.Event event =
-                    new ReplicaRecord.Queued(FIRST, new QueueEvent.Published(message(), null, 0, false));
+                    new ReplicaRecord.Queued(FIRST, QueueFixtures.published(message(), null, 0, false));
             state.apply(event);
             state.writeToJournal(event, MessageId.ZERO, this);
             core.updatePlacement(led(5, 2));
@@ -70,7 +71,7 @@ class ProtocolRuleTest {
         mirror.core.updatePlacement(led(4, 3));
         assertThat(mirror.core.epoch()).isEqualTo(5);
 
-        Mirror unfenced = new Mirror(ProtocolRules.allExcept(ProtocolRule.EPOCHS_ARE_FENCED));
+        Mirror unfenced = new Mirror(Seams.allExcept(ProtocolRule.EPOCHS_ARE_FENCED));
         unfenced.core.updatePlacement(led(4, 3));
         assertThat(unfenced.core.epoch()).isEqualTo(4);
     }
@@ -84,7 +85,7 @@ class ProtocolRuleTest {
         mirror.adopt(2);
         assertThat(mirror.core.isStreaming()).isTrue();
 
-        Mirror unnumbered = new Mirror(ProtocolRules.allExcept(ProtocolRule.HELLO_IS_NUMBERED));
+        Mirror unnumbered = new Mirror(Seams.allExcept(ProtocolRule.HELLO_IS_NUMBERED));
         unnumbered.core.onConnected(2);
         unnumbered.adopt(1);
         assertThat(unnumbered.core.isStreaming()).isTrue();
@@ -93,7 +94,7 @@ class ProtocolRuleTest {
     @Test
     void aMirrorAnswersForItsDiskWhenTheSessionIsOnIt() {
         assertThat(durableBeforeTheSessionIs(ProtocolRules.ALL)).isEqualTo(MessageId.ZERO);
-        assertThat(durableBeforeTheSessionIs(ProtocolRules.allExcept(ProtocolRule.DURABLE_ACK_NEEDS_SESSION_ON_DISK)))
+        assertThat(durableBeforeTheSessionIs(Seams.allExcept(ProtocolRule.DURABLE_ACK_NEEDS_SESSION_ON_DISK)))
                 .isEqualTo(FIRST);
     }
 
@@ -107,7 +108,7 @@ class ProtocolRuleTest {
     @Test
     void aSessionEndsWithItsConnection() {
         assertThat(sessionsAfterTheConnection(ProtocolRules.ALL)).isZero();
-        assertThat(sessionsAfterTheConnection(ProtocolRules.allExcept(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)))
+        assertThat(sessionsAfterTheConnection(Seams.allExcept(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)))
                 .isOne();
     }
 
@@ -121,7 +122,7 @@ class ProtocolRuleTest {
     @Test
     void anUnknownLowerNumberIsRefused() {
         assertThat(messagesAfterALowerNumber(ProtocolRules.ALL)).isOne();
-        assertThat(messagesAfterALowerNumber(ProtocolRules.allExcept(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)))
+        assertThat(messagesAfterALowerNumber(Seams.allExcept(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)))
                 .isEqualTo(2);
     }
 
@@ -135,7 +136,7 @@ class ProtocolRuleTest {
     @Test
     void aResendIsNotConfirmedForADuplicateWhoseOriginalIsMissing() {
         assertThat(resultOfAResentDuplicate(ProtocolRules.ALL)).containsExactly("nack 1..1");
-        assertThat(resultOfAResentDuplicate(ProtocolRules.allExcept(ProtocolRule.DUPLICATE_IS_NO_ORIGINAL)))
+        assertThat(resultOfAResentDuplicate(Seams.allExcept(ProtocolRule.DUPLICATE_IS_NO_ORIGINAL)))
                 .containsExactly("ack 1..1");
     }
 
@@ -176,7 +177,7 @@ class ProtocolRuleTest {
 
     private static ReplicaRecord.Event published() {
         return new ReplicaRecord.Queued(
-                FIRST, new QueueEvent.Published(message().withPublishId(PUBLISH), PUBLISH, 1, false));
+                FIRST, QueueFixtures.published(message().withPublishId(PUBLISH), PUBLISH, 1, false));
     }
 
     private static ReplicaRecord.Event settled(MessageId event, QueueEvent.Reason reason) {
@@ -186,7 +187,7 @@ class ProtocolRuleTest {
     @Test
     void onlyPlannedMovesSinceTheFirstSendingMakeAPublishNew() {
         assertThat(isRedeliveredAfterAMove(ProtocolRules.ALL)).isTrue();
-        assertThat(isRedeliveredAfterAMove(ProtocolRules.allExcept(ProtocolRule.ORDER_SINCE_FIRST_SENDING)))
+        assertThat(isRedeliveredAfterAMove(Seams.allExcept(ProtocolRule.ORDER_SINCE_FIRST_SENDING)))
                 .isFalse();
     }
 
@@ -196,7 +197,7 @@ class ProtocolRuleTest {
                 LeaderFixture.manualSync(),
                 rules,
                 List.of(new ReplicaRecord.MoveAnnounced(FIRST, true, 4, false, new IdRangeSet())));
-        leader.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 3, message()));
+        leader.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 3, message(), false));
         return leader.state.queue().live().get(new MessageId(5, 1)).isRedelivered();
     }
 }

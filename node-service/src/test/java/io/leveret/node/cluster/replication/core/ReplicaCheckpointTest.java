@@ -11,6 +11,7 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,8 +40,7 @@ class ReplicaCheckpointTest {
             if (live.isEmpty() || random.nextInt(3) > 0) {
                 PublishId publishId = new PublishId(1, 2, random.nextInt(3), index);
                 state.apply(new ReplicaRecord.Queued(
-                        id,
-                        new QueueEvent.Published(message(random, publishId), publishId, 0, random.nextInt(5) == 0)));
+                        id, QueueFixtures.published(message(random, publishId), publishId, 0, random.nextInt(5) == 0)));
                 positions.put(id, 100L + index);
                 state.queue().live().setPosition(id, 100L + index);
                 live.add(id);
@@ -111,7 +111,7 @@ class ReplicaCheckpointTest {
         ReplicaState state = new ReplicaState(true);
         state.apply(new ReplicaRecord.Queued(
                 new MessageId(3, 1),
-                new QueueEvent.Published(new Message("", "", HEADER, HEADER, true), null, 0, false)));
+                QueueFixtures.published(new Message("", "", HEADER, HEADER, true), null, 0, false)));
         byte[] bytes = Seams.checkpoint(state);
         ReplicaCheckpoint.Restored restored = new ReplicaCheckpoint.Restored(new RecordReader(bytes));
         assertThat(restored.supplyPosition(new MessageId(3, 2), 7)).isFalse();

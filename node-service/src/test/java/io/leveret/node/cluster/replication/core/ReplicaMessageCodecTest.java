@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
@@ -59,13 +60,13 @@ class ReplicaMessageCodecTest {
     }
 
     private static ReplicaMessage decode(byte[] bytes) {
-        return ReplicaMessageCodec.decode(bytes, 0, bytes.length);
+        return ReplicaMessageCodec.decode(new RecordReader(bytes));
     }
 
     @Test
     void everyMessageHasTheDocumentedBytes() {
         List<String> actual = messages().stream()
-                .map(each -> HexFormat.of().formatHex(ReplicaMessageCodec.encode(each)))
+                .map(each -> HexFormat.of().formatHex(Seams.encode(each)))
                 .toList();
         assertThat(actual).isEqualTo(Golden.lines("replica-messages.txt"));
     }
@@ -73,9 +74,9 @@ class ReplicaMessageCodecTest {
     @Test
     void decodingAndEncodingGivesTheSameBytes() {
         for (ReplicaMessage each : messages()) {
-            byte[] bytes = ReplicaMessageCodec.encode(each);
+            byte[] bytes = Seams.encode(each);
             assertThat(decode(bytes)).hasSameClassAs(each);
-            assertThat(ReplicaMessageCodec.encode(decode(bytes))).isEqualTo(bytes);
+            assertThat(Seams.encode(decode(bytes))).isEqualTo(bytes);
         }
     }
 
@@ -85,7 +86,7 @@ class ReplicaMessageCodecTest {
         Message message = new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, true);
         for (OriginMessage each : List.of(
                 new OriginMessage.Open(channel, 4, 5),
-                new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message),
+                new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message, false),
                 new OriginMessage.Publish(channel, 4, 5, 6, 2, 4, message, true),
                 new OriginMessage.Settle(channel, 4, 5, 6, IdRangeSet.range(3, 2, 9)),
                 new OriginMessage.Settle(channel, 4, 5, 6, new IdRangeSet()),
@@ -94,7 +95,14 @@ class ReplicaMessageCodecTest {
                 new OriginMessage.NotLeader(channel, 4, 5),
                 new OriginMessage.Open(channel, 4, 5, 8, 9),
                 new OriginMessage.Publish(
-                        channel, 4, 5, 6, 2, 0, message.withPublishId(PublishId.ofDeadLetter(8, new MessageId(1, 2)))),
+                        channel,
+                        4,
+                        5,
+                        6,
+                        2,
+                        0,
+                        message.withPublishId(PublishId.ofDeadLetter(8, new MessageId(1, 2))),
+                        false),
                 new OriginMessage.DeadLettersSettled(
                         channel, 4, 5, 8, ID, IdRangeSet.range(new MessageId(1, 2), new MessageId(2, 3))))) {
             byte[] bytes = Seams.encode(each);
@@ -107,8 +115,7 @@ class ReplicaMessageCodecTest {
     void invalidBytesThrowOnlyTheExpectedException() {
         long seed = SourceHash.value();
         Random random = new Random(seed);
-        List<byte[]> samples =
-                messages().stream().map(ReplicaMessageCodec::encode).toList();
+        List<byte[]> samples = messages().stream().map(Seams::encode).toList();
         for (int round = 0; round < 50_000; round++) {
             byte[] bytes = samples.get(random.nextInt(samples.size())).clone();
             for (int change = random.nextInt(4); change >= 0; change--) {

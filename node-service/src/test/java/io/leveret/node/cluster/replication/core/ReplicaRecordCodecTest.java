@@ -14,6 +14,7 @@ import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.MessageKey;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ class ReplicaRecordCodecTest {
         IdRangeSet runs = IdRangeSet.range(new MessageId(1, 2), new MessageId(2, 3));
         MessageCopy copy = new MessageCopy(new MessageId(1, 4), message(true), ORIGIN, true, 3, 1234);
         return List.of(
-                new ReplicaRecord.Queued(ID, new QueueEvent.Published(message(true), ORIGIN, 5, true)),
+                new ReplicaRecord.Queued(ID, QueueFixtures.published(message(true), ORIGIN, 5, true)),
                 new ReplicaRecord.Queued(
                         ID, new QueueEvent.Settled(IdRangeSet.range(1, 2, 5), QueueEvent.Reason.ACKED)),
                 new ReplicaRecord.Purged(ID, new QueueEvent.Purged(IdRangeSet.range(1, 2, 5)), runs),

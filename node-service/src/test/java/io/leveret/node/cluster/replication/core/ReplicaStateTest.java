@@ -10,6 +10,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ class ReplicaStateTest {
             default -> {
                 published.add(id);
                 return new ReplicaRecord.Queued(
-                        id, new QueueEvent.Published(message, publishId, number, random.nextInt(4) == 0));
+                        id, QueueFixtures.published(message, publishId, number, random.nextInt(4) == 0));
             }
         }
     }
@@ -162,7 +163,7 @@ class ReplicaStateTest {
         ReplicaState found = new ReplicaState(true);
         Message message = new Message("x", "q", new byte[2], new byte[3], true);
         for (int at = 1; at <= 200_000; at++) {
-            QueueEvent published = new QueueEvent.Published(message, null, 0, false);
+            QueueEvent published = QueueFixtures.published(message, null, 0, false);
             ReplicaRecovery.apply(found, new ReplicaRecord.Queued(new MessageId(1, at), published), at);
         }
         ReplicaRecovery.apply(found, new ReplicaRecord.Truncated(new MessageId(1, 10)), 200_001);
@@ -212,7 +213,7 @@ class ReplicaStateTest {
         for (int at = 1; at <= 3; at++) {
             PublishId publishId = new PublishId(1, 1, 1, at);
             Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withPublishId(publishId);
-            put(state, journal, new QueueEvent.Published(message, publishId, 1, false));
+            put(state, journal, QueueFixtures.published(message, publishId, 1, false));
         }
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
 
@@ -233,7 +234,7 @@ class ReplicaStateTest {
         MessageId message = new MessageId(1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
+        put(state, journal, QueueFixtures.published(transientMessage(publishId), publishId, 1, false));
         state.queue().live().setPosition(message, 7);
         assertThat(state.queue().live().detach(message)).isTrue();
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(message), QueueEvent.Reason.ACKED));
@@ -250,12 +251,12 @@ class ReplicaStateTest {
         PublishId publishId = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
+        put(state, journal, QueueFixtures.published(transientMessage(publishId), publishId, 1, false));
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
         state.truncate(MessageId.ZERO, entry -> {});
         state.writeToJournal(new ReplicaRecord.Truncated(MessageId.ZERO), state.end(), journal);
         MessageId second = new MessageId(2, 1);
-        QueueEvent again = new QueueEvent.Published(transientMessage(publishId), publishId, 1, true);
+        QueueEvent again = QueueFixtures.published(transientMessage(publishId), publishId, 1, true);
         state.apply(new ReplicaRecord.Queued(second, again));
         ReplicaRecord.Event settled = new ReplicaRecord.Queued(
                 new MessageId(2, 2), new QueueEvent.Settled(IdRangeSet.of(second), QueueEvent.Reason.ACKED));
@@ -273,7 +274,7 @@ class ReplicaStateTest {
         PublishId publishId = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
+        put(state, journal, QueueFixtures.published(transientMessage(publishId), publishId, 1, false));
         MirrorCore mirror = new MirrorCore(1, 1, 1, 0, state, journal);
         mirror.updatePlacement(new ReplicaSet(1, 2, 2, 2, true, 2, List.of(), Map.of()));
         mirror.onConnected(2);
@@ -300,7 +301,7 @@ class ReplicaStateTest {
         ReplicaState leader = new ReplicaState(true);
         Journal journal = new Journal();
         PublishId publishId = new PublishId(1, 1, 1, 1);
-        put(leader, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
+        put(leader, journal, QueueFixtures.published(transientMessage(publishId), publishId, 1, false));
         leader.apply(new ReplicaRecord.ChannelClosed(new MessageId(1, 2), ChannelKey.of(publishId), false));
 
         assertThat(leader.dedupe().channelCount())

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,13 +25,17 @@ public final class Seams {
      * @param missing the name of a {@link ProtocolRule}; null leaves all on
      */
     public Seams(@Nullable String missing) {
-        rules = missing == null ? ProtocolRules.ALL : ProtocolRules.allExcept(ProtocolRule.valueOf(missing));
+        rules = missing == null ? ProtocolRules.ALL : allExcept(ProtocolRule.valueOf(missing));
     }
 
     /** Turns off several rules at once, because some are a second barrier for each other. */
     public Seams(List<String> missing) {
         ProtocolRule[] all = missing.stream().map(ProtocolRule::valueOf).toArray(ProtocolRule[]::new);
-        rules = all.length == 0 ? ProtocolRules.ALL : ProtocolRules.allExcept(all[0], all);
+        rules = all.length == 0 ? ProtocolRules.ALL : new ProtocolRules(EnumSet.of(all[0], all));
+    }
+
+    static ProtocolRules allExcept(ProtocolRule rule) {
+        return new ProtocolRules(EnumSet.of(rule));
     }
 
     /** Whether no rule is turned off. */
@@ -286,6 +291,12 @@ public final class Seams {
 
     private static ReplicaRecord decode(byte[] record) {
         return ReplicaRecordCodec.decode(ByteBuffer.wrap(record));
+    }
+
+    public static byte[] encode(ReplicaMessage message) {
+        RecordWriter out = new RecordWriter(128);
+        ReplicaMessageCodec.encodeToBuffers(message).forEach(out::putBuffer);
+        return out.toByteArray();
     }
 
     /** The bytes of a message on the link between nodes: first its own fields, then header and body. */
