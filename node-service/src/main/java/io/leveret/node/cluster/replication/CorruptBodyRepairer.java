@@ -88,7 +88,7 @@ final class CorruptBodyRepairer {
                         }));
     }
 
-    private void onFetched(MessageId id, ReplicaBodyFetcher.FetchResult result) {
+    private void onFetched(MessageId id, BodyFetcher.FetchResult result) {
         if (isClosed) {
             return;
         }

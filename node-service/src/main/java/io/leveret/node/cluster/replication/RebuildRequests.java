@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * mirror's messages, so only a healthy leader proposes the change. A request contains the incarnation, the epoch and
  * the mirror's generation. The response is empty; the outcome shows up in the metadata.
  */
-final class RebuildRequests {
+final class RebuildRequests implements RebuildRequester {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ReplicaRegistry replicas;
@@ -26,8 +26,8 @@ final class RebuildRequests {
         this.requests = PeerRequests.register(transport, PeerServiceId.BROKEN_MIRRORS, executor, this::handleRequest);
     }
 
-    /** Asks the leader to replace this node's failed mirror with an empty one. Idempotent and thread-safe. */
-    void requestRebuild(NodeName leader, long incarnation, long epoch, long generation) {
+    @Override
+    public void requestRebuild(NodeName leader, long incarnation, long epoch, long generation) {
         ByteBuffer request = ByteBuffer.allocate(24)
                 .putLong(incarnation)
                 .putLong(epoch)

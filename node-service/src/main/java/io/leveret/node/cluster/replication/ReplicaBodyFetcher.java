@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Fetches messages from other replicas when the local copy is unreadable. A request holds the queue's incarnation and
  * the message id. The response is the message as a backfill record, or empty if the replica does not have it.
  */
-final class ReplicaBodyFetcher {
+final class ReplicaBodyFetcher implements BodyFetcher {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicaRegistry replicas;
@@ -35,14 +35,8 @@ final class ReplicaBodyFetcher {
         this.requests = PeerRequests.register(transport, PeerServiceId.BODY_REPAIR, executor, this::handleRequest);
     }
 
-    /**
-     * @param copy the message, or null if no node returned it
-     * @param isDefinitive if there is no message, whether every queried node responded that it does not have it
-     */
-    record FetchResult(@Nullable MessageCopy copy, boolean isDefinitive) {}
-
-    /** Queries the nodes one at a time. The callback may run on any executor. */
-    void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> callback) {
+    @Override
+    public void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> callback) {
         fetch(incarnation, id, nodes, true, callback);
     }
 

@@ -30,8 +30,8 @@ final class ReplicaContext {
     final MemoryBudget memoryBudget;
     final ProposalBatcher proposals;
     final ReplicationSettings settings;
-    final ReplicaBodyFetcher bodyFetcher;
-    final RebuildRequests rebuildRequests;
+    final BodyFetcher bodyFetcher;
+    final RebuildRequester rebuildRequester;
     final FailureHistory failureHistory;
     final LeaderTotals totals = new LeaderTotals();
     final MessageLossTracker lossTracker = new MessageLossTracker();
@@ -71,8 +71,8 @@ final class ReplicaContext {
             NodeClock clock,
             ReplicationSettings settings,
             ProposalBatcher proposals,
-            ReplicaBodyFetcher bodyFetcher,
-            RebuildRequests rebuildRequests) {
+            BodyFetcher bodyFetcher,
+            RebuildRequester rebuildRequester) {
         this.store = store;
         this.journal = journal;
         this.transport = transport;
@@ -82,7 +82,7 @@ final class ReplicaContext {
         this.settings = settings;
         this.failureHistory = new FailureHistory(settings.failureBackoffNanos());
         this.bodyFetcher = bodyFetcher;
-        this.rebuildRequests = rebuildRequests;
+        this.rebuildRequester = rebuildRequester;
         this.nodeNumbers = NodeNumbers.of(store.cluster());
         this.deletionLog =
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);

@@ -116,7 +116,7 @@ final class ReplicaRebuild {
         }
         NodeName leader = context.nodeNumbers().name(placement.leader());
         if (placement.epoch() == failureEpoch && leader != null) {
-            context.rebuildRequests.requestRebuild(leader, incarnation, failureEpoch, generation);
+            context.rebuildRequester.requestRebuild(leader, incarnation, failureEpoch, generation);
         }
     }
 
