@@ -10,6 +10,7 @@ import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.NodeServer;
+import io.leveret.node.training.TrainingClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

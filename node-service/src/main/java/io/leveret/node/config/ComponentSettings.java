@@ -16,7 +16,7 @@ import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.SecretRotation;
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.stomp.StompConfig;

@@ -1,6 +1,6 @@
 package io.leveret.node.config;
 
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

@@ -9,7 +9,7 @@ import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.V1MetadataConverter;
-import io.leveret.node.cluster.replication.V1StreamConverter;
+import io.leveret.node.cluster.replication.storage.V1StreamConverter;
 import io.leveret.node.journal.V1JournalConverter;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;

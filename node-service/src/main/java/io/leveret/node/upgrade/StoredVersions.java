@@ -8,7 +8,7 @@ import io.leveret.node.cluster.progress.ProgressFile;
 import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.raft.V1MetadataConverter;
-import io.leveret.node.cluster.replication.DeliveredIdsFile;
+import io.leveret.node.cluster.replication.storage.DeliveredIdsFile;
 import io.leveret.node.journal.JournalVersions;
 import io.leveret.node.journal.V1JournalConverter;
 import io.leveret.node.runtime.SystemClock;

@@ -1,7 +1,7 @@
 package io.leveret.node.conservation;
 
 import io.leveret.node.broker.queue.BatchLimits;
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;

@@ -25,7 +25,7 @@ import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;

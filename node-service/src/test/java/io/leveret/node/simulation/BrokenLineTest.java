@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokenLineTest {
     private static final int MAX_SEEDS = 500;
     private static final String CORE = "cluster/replication/core/";
-    private static final String DISK = "cluster/replication/ReplicaDisk.java";
+    private static final String DISK = "cluster/replication/storage/ReplicaDisk.java";
 
     private record Line(String loss, String file, String part, String replacement, long seed) {}
 
@@ -293,7 +293,7 @@ class BrokenLineTest {
     private static final List<Line> SITE_LINES = List.of(
             new Line(
                     "a passive queue accepts publishes",
-                    "cluster/replication/LeaderDriver.java",
+                    "cluster/replication/leader/LeaderDriver.java",
                     "core.refuse(message);",
                     "core.onMessage(message);",
                     1),

@@ -1,7 +1,7 @@
 package io.leveret.node.simulation;
 
-import io.leveret.node.cluster.replication.SharedJournal;
 import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.cluster.replication.storage.SharedJournal;
 import io.leveret.node.journal.CrashingJournal;
 import io.leveret.node.journal.JournalStatistics;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerResponse;
-import io.leveret.node.cluster.replication.ClaimSource;
+import io.leveret.node.cluster.replication.context.ClaimSource;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;

@@ -16,7 +16,7 @@ import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.NodeNumbers;
+import io.leveret.node.cluster.replication.context.NodeNumbers;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;

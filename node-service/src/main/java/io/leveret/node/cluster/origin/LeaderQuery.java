@@ -6,7 +6,7 @@ import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.Retries;
-import io.leveret.node.cluster.replication.Leadership;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

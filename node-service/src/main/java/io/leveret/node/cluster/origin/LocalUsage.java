@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.origin;
 
-import io.leveret.node.cluster.replication.UsageSource;
+import io.leveret.node.cluster.replication.context.UsageSource;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

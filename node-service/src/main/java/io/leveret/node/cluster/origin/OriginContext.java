@@ -7,7 +7,7 @@ import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.NodeNumbers;
+import io.leveret.node.cluster.replication.context.NodeNumbers;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
-import io.leveret.node.cluster.replication.NodeNumbers;
+import io.leveret.node.cluster.replication.context.NodeNumbers;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.SerialExecutor;

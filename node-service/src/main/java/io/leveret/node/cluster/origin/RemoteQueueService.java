@@ -10,7 +10,7 @@ import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.LocalReplica;
-import io.leveret.node.cluster.replication.OriginSink;
+import io.leveret.node.cluster.replication.context.OriginSink;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.OriginMessageCodec;
 import io.leveret.node.runtime.SerialExecutor;

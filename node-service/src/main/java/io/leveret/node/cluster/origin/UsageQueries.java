@@ -10,7 +10,7 @@ import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerResponse;
-import io.leveret.node.cluster.replication.UsageSource;
+import io.leveret.node.cluster.replication.context.UsageSource;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;

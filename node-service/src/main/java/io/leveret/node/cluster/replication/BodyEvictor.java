@@ -4,6 +4,9 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.ResidentBodies;
+import io.leveret.node.cluster.replication.context.QueuePolicy;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.storage.CoalescingTimer;
 
 /**
  * Keeps one replica's in-memory message bodies within its share of the memory budget. Transient messages are paged out

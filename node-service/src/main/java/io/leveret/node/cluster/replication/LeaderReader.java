@@ -9,6 +9,7 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.MessagePositions;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

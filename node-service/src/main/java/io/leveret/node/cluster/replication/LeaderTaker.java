@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -6,12 +6,23 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.replication.context.EndOfBatchTask;
+import io.leveret.node.cluster.replication.context.QueuePolicy;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.context.ReplicaContext;
+import io.leveret.node.cluster.replication.context.ReplicaLinks;
+import io.leveret.node.cluster.replication.context.ReplicaPeers;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.SuccessorSelector;
+import io.leveret.node.cluster.replication.leader.LeaderProposals;
+import io.leveret.node.cluster.replication.leader.Leadership;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
+import io.leveret.node.cluster.replication.storage.ReplicaDisk;
+import io.leveret.node.cluster.replication.storage.ReplicaLoop;
 import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.IsolatingExecutor;
 import io.leveret.node.runtime.SerialExecutor;
@@ -346,7 +357,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 && leadership.queue().counts().ready() > 0;
     }
 
-    /** Returns whether publishes are waiting in the leader's {@link AdmissionQueue}. Call on the executor. */
+    /** Returns whether publishes are waiting in the leader's {@code AdmissionQueue}. Call on the executor. */
     public boolean hasWaitingPublishes() {
         return leadership != null && !leadership.admissionQueue().isEmpty();
     }

@@ -4,6 +4,8 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.replication.context.BackfillReader;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
@@ -14,7 +16,7 @@ import io.leveret.node.cluster.replication.flow.SyncScheduler;
 import java.util.List;
 
 /**
- * The mirror role of a local replica. Connects a {@link MirrorCore} to the journal and the links. {@link Leadership} is
+ * The mirror role of a local replica. Connects a {@link MirrorCore} to the journal and the links. {@code Leadership} is
  * the counterpart for the leader role. Owned by the queue's executor.
  */
 final class Mirroring implements ReplicaOutput {

@@ -15,6 +15,7 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,6 +1,9 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.cluster.replication.leader.Leadership;
+import io.leveret.node.cluster.replication.leader.RestoreHandler;
+import io.leveret.node.cluster.replication.leader.RestorePage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

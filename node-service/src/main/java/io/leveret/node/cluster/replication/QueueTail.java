@@ -8,6 +8,7 @@ import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.RecentMessages;
 import io.leveret.node.broker.queue.core.RecentMessages.Arrival;
 import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.context.RebuildRequester;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;

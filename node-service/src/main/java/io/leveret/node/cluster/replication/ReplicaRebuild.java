@@ -2,9 +2,14 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.replication.context.FailureHistory;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.context.ReplicaContext;
+import io.leveret.node.cluster.replication.context.ReplicaPeers;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.cluster.replication.storage.JournalRecovery;
 import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;

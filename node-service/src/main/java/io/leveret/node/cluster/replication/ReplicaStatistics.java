@@ -1,6 +1,8 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.cluster.replication.leader.Leadership;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of a local replica, taken on its executor. Only a leader has {@code statistics} and {@code status}. */

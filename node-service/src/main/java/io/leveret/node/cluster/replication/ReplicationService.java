@@ -5,6 +5,8 @@ import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.TrafficClass;
+import io.leveret.node.cluster.replication.context.NodeNumbers;
+import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.runtime.SerialExecutor;

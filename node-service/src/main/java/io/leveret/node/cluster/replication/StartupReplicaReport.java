@@ -7,6 +7,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.raft.StoredMetadata;
+import io.leveret.node.cluster.replication.storage.StoredReplicas;
 import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.util.HashMap;

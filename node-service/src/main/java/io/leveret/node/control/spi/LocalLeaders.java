@@ -10,7 +10,7 @@ import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueTail;
-import io.leveret.node.cluster.replication.RestorePage;
+import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicaStatistics;
-import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.crosscluster.ReplicationLinks;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.metrics.LocalStatistics;

@@ -7,7 +7,7 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.safety.SafetyAnalysis;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;

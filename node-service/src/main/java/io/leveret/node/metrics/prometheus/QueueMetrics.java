@@ -4,7 +4,7 @@ import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.clients.ClientTotals;
 import io.leveret.node.clients.ClientTotals.Total;
-import io.leveret.node.cluster.replication.LeaderTotals;
+import io.leveret.node.cluster.replication.context.LeaderTotals;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.ToDoubleFunction;

@@ -4,7 +4,7 @@ import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 import org.jspecify.annotations.Nullable;
 

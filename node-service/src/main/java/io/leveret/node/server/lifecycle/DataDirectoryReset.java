@@ -8,7 +8,7 @@ import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.StoredMetadata;
-import io.leveret.node.cluster.replication.StoredReplicas;
+import io.leveret.node.cluster.replication.storage.StoredReplicas;
 import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.DefinitionsExport;

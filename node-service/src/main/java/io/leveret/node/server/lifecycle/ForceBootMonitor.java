@@ -17,7 +17,7 @@ import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MemberState;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
-import io.leveret.node.cluster.replication.RecoveredMessageCounts;
+import io.leveret.node.cluster.replication.context.RecoveredMessageCounts;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.Worker;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
-import io.leveret.node.cluster.replication.RecoveredMessageCounts;
+import io.leveret.node.cluster.replication.context.RecoveredMessageCounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

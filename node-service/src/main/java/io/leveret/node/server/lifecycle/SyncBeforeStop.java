@@ -5,7 +5,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.safety.DepartureForecast;
 import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.runtime.NodeClock;

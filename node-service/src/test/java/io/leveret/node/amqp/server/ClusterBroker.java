@@ -30,7 +30,7 @@ import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalFixtures;
 import io.leveret.node.journal.JournalSizes;

@@ -30,7 +30,7 @@ import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicaProbe;
-import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import io.leveret.node.journal.HangingFiles;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.JournalSettings;

@@ -16,7 +16,7 @@ import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
-import io.leveret.node.cluster.replication.RestorePage;
+import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;

@@ -1,0 +1,170 @@
+package io.leveret.node.cluster.replication.context;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.KeyMemory;
+import io.leveret.node.broker.queue.core.MemoryBudget;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.core.MirrorEviction;
+import io.leveret.node.cluster.replication.flow.AdmissionScheduler;
+import io.leveret.node.cluster.replication.flow.PeerBacklogTracker;
+import io.leveret.node.cluster.replication.flow.SyncScheduler;
+import io.leveret.node.cluster.replication.storage.DeliveredIdsFile;
+import io.leveret.node.journal.Journal;
+import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.runtime.NodeClock;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** State and services shared by all replicas of a node. Thread-safe. */
+public final class ReplicaContext {
+    public final MetadataStore store;
+    public final Journal journal;
+    public final NodeClock clock;
+    public final MemoryBudget memoryBudget;
+    public final ProposalBatcher proposals;
+    public final ReplicationSettings settings;
+    public final BodyFetcher bodyFetcher;
+    public final RebuildRequester rebuildRequester;
+    public final FailureHistory failureHistory;
+    public final LeaderTotals totals = new LeaderTotals();
+    public final MessageLossTracker lossTracker = new MessageLossTracker();
+    public final DeliveredIdsFile deliveredIdsFile = new DeliveredIdsFile();
+    public final RecoveredMessageCounts recoveredCounts = new RecoveredMessageCounts();
+    public final RecoveredPromotions recoveredPromotions = new RecoveredPromotions();
+    public final KeyMemory keyMemory = new KeyMemory(HeapBudget.DEDUPLICATION_KEYS.bytes());
+    public final DeletionLog deletionLog;
+    public final PeerBacklogTracker peerBacklog;
+    public final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
+    public final SyncScheduler syncScheduler = new SyncScheduler();
+    /** Removes lagging mirrors from the in-sync set before their ack deadline expires. Null if disabled. */
+    public final @Nullable MirrorEviction eviction;
+
+    private final PeerTransport transport;
+    private volatile NodeNumbers nodeNumbers;
+
+    private volatile boolean isPaused;
+    /** Set once by {@code LocalReplicas.setDeadLetterSinkFactory}. */
+    private volatile DeadLetterSinkFactory deadLetterSinkFactory = (queue, source, executor) -> DeadLetterSink.NONE;
+
+    /** Set once by {@code LocalReplicas.setDeliveryMemory}. */
+    private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();
+    /** Set once by {@code LocalReplicas.setOriginSink}. */
+    private volatile OriginSink originSink = (incarnation, executor, message) -> {};
+
+    /** Set once by {@code LocalReplicas.setUsageSource}. */
+    private volatile UsageSource usageSource = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
+
+    /** Set once by {@code LocalReplicas.setClaimSource}. */
+    private volatile ClaimSource claimSource = (incarnation, epoch, node) -> CompletableFuture.completedFuture(null);
+
+    public ReplicaContext(
+            MetadataStore store,
+            Journal journal,
+            PeerTransport transport,
+            NodeClock clock,
+            ReplicationSettings settings,
+            ProposalBatcher proposals,
+            BodyFetcher bodyFetcher,
+            RebuildRequester rebuildRequester) {
+        this.store = store;
+        this.journal = journal;
+        this.transport = transport;
+        this.clock = clock;
+        this.memoryBudget = new MemoryBudget(settings.maxBodyBytes());
+        this.proposals = proposals;
+        this.settings = settings;
+        this.failureHistory = new FailureHistory(settings.failureBackoffNanos());
+        this.bodyFetcher = bodyFetcher;
+        this.rebuildRequester = rebuildRequester;
+        this.nodeNumbers = NodeNumbers.of(store.cluster());
+        this.deletionLog =
+                new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
+        this.peerBacklog = new PeerBacklogTracker(clock::nanoTime);
+        this.eviction = settings.mirrorLagNanos() == 0
+                ? null
+                : new MirrorEviction(
+                        settings.mirrorLagNanos(),
+                        new MirrorLinks(store, node -> nodeNumbers().name(node), this::link, peerBacklog, totals),
+                        clock::nanoTime);
+    }
+
+    public NodeNumbers nodeNumbers() {
+        return nodeNumbers;
+    }
+
+    public void setNodeNumbers(NodeNumbers newNumbers) {
+        nodeNumbers = newNumbers;
+    }
+
+    public int localNodeNumber() {
+        return nodeNumbers.number(store.localNode());
+    }
+
+    /** Returns whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
+    public boolean mayShareBody(Message message) {
+        return message.isShared() && new FeatureFlags(store.cluster()).isEnabled(Feature.SHARED_BODIES);
+    }
+
+    /** Returns whether this node is paused because it has no Raft majority. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
+    public DeadLetterSinkFactory deadLetterSinkFactory() {
+        return deadLetterSinkFactory;
+    }
+
+    public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
+        deadLetterSinkFactory = factory;
+    }
+
+    public DeliveryMemory deliveryMemory() {
+        return deliveryMemory;
+    }
+
+    public void setDeliveryMemory(DeliveryMemory memory) {
+        deliveryMemory = memory;
+    }
+
+    OriginSink originSink() {
+        return originSink;
+    }
+
+    public void setOriginSink(OriginSink sink) {
+        originSink = sink;
+    }
+
+    public UsageSource usageSource() {
+        return usageSource;
+    }
+
+    public void setUsageSource(UsageSource source) {
+        usageSource = source;
+    }
+
+    public ClaimSource claimSource() {
+        return claimSource;
+    }
+
+    public void setClaimSource(ClaimSource source) {
+        claimSource = source;
+    }
+
+    /** Returns the open link to a node, or null. */
+    public @Nullable PeerLink link(int node) {
+        NodeName name = nodeNumbers.name(node);
+        return name == null ? null : transport.link(name);
+    }
+}

@@ -1,0 +1,69 @@
+package io.leveret.node.cluster.replication.leader;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.replication.context.ReplicaContext;
+import io.leveret.node.cluster.replication.core.MetadataProposals;
+import io.leveret.node.cluster.replication.core.MirrorSession;
+import io.leveret.node.runtime.SerialExecutor;
+
+/**
+ * Converts a queue leader's proposals into metadata commands. Proposals about unknown nodes are dropped. Owned by the
+ * queue's executor.
+ */
+public final class LeaderProposals implements MetadataProposals {
+    private final long incarnation;
+    private final SerialExecutor executor;
+    private final ReplicaContext context;
+
+    public LeaderProposals(long incarnation, SerialExecutor executor, ReplicaContext context) {
+        this.incarnation = incarnation;
+        this.executor = executor;
+        this.context = context;
+    }
+
+    @Override
+    public void proposeOpen(long epoch) {
+        context.proposals.handOver(executor, () -> context.proposals.open(incarnation, epoch));
+    }
+
+    @Override
+    public void proposeJoin(MirrorSession session, long epoch, long version) {
+        NodeName node = context.nodeNumbers().name(session.node());
+        if (node != null) {
+            context.proposals.handOver(
+                    executor,
+                    () -> context.proposals.join(new ClusterCommand.Join.Step(
+                            incarnation,
+                            node,
+                            epoch,
+                            version,
+                            session.id().boot(),
+                            session.id().generation())));
+        }
+    }
+
+    @Override
+    public void proposeShrink(int node, long epoch) {
+        NodeName name = context.nodeNumbers().name(node);
+        if (name != null) {
+            context.proposals.handOver(executor, () -> context.proposals.shrink(incarnation, name, epoch));
+        }
+    }
+
+    @Override
+    public void proposeMove(int node, long epoch, long version) {
+        NodeName name = context.nodeNumbers().name(node);
+        if (name != null) {
+            context.proposals.handOver(executor, () -> context.proposals.move(incarnation, name, epoch, version));
+        }
+    }
+
+    @Override
+    public void proposeMergeDone(int node, long epoch, long version) {
+        NodeName name = context.nodeNumbers().name(node);
+        if (name != null) {
+            context.proposals.handOver(executor, () -> context.proposals.mergeDone(incarnation, name, epoch, version));
+        }
+    }
+}

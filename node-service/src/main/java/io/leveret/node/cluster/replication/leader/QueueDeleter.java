@@ -1,0 +1,134 @@
+package io.leveret.node.cluster.replication.leader;
+
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.context.DeletionLog;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.context.ReplicaContext;
+import io.leveret.node.cluster.replication.context.UsageSource;
+import io.leveret.node.runtime.Cancellable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes a locally led queue when it expires, or when {@link AutoDelete} requests it. A queue only expires once every
+ * live node has confirmed that its clients have not used it. Owned by the queue's executor.
+ */
+final class QueueDeleter implements AutoDelete.Host {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
+
+    /** Time after which a proposed expiry is considered failed. Must exceed the metadata store's retry period. */
+    private static final long PROPOSAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private final ReplicaComponents replica;
+    private final ReplicaContext context;
+    private final QueueLeader queue;
+    private final long epoch;
+    private boolean isCheckingExpiry;
+    private boolean isDeleting;
+    /** Timeout for a proposal to delete the expired queue. Non-null while the proposal may still be applied. */
+    private @Nullable Cancellable expiryTimer;
+
+    private boolean isClosed;
+
+    /** The end of the log when pending dead letters first postponed the deletion, or null. */
+    private @Nullable MessageId postponedAt;
+
+    private long deliveriesWhenPostponed;
+
+    QueueDeleter(ReplicaComponents replica, QueueLeader queue, long epoch) {
+        this.replica = replica;
+        this.context = replica.context();
+        this.queue = queue;
+        this.epoch = epoch;
+    }
+
+    /** Returns whether a deletion has been proposed. */
+    boolean isDeleting() {
+        return isDeleting || expiryTimer != null;
+    }
+
+    /** Called when the leader has seen no use of the queue for its expiry period. */
+    void onExpired() {
+        if (isCheckingExpiry || isDeleting() || postponeForDeadLetters()) {
+            return;
+        }
+        isCheckingExpiry = true;
+        queryUsage(idleNanos -> {
+            isCheckingExpiry = false;
+            if (idleNanos != UsageSource.UNKNOWN
+                    && queue.confirmExpiry(Math.max(0, idleNanos))
+                    && !postponeForDeadLetters()) {
+                LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
+                context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
+                proposeExpiry();
+            }
+        });
+    }
+
+    /** Proposes to delete the expired queue. If that fails, the queue stays in service until it expires again. */
+    private void proposeExpiry() {
+        context.proposals.expire(replica.incarnation(), epoch);
+        expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);
+    }
+
+    /** Called when a client declares the queue, after which a deletion must also wait for newer dead letters. */
+    void onUsed() {
+        postponedAt = null;
+    }
+
+    /** Ignores messages that arrived after the deletion became due, or a steady stream would keep the queue forever. */
+    @Override
+    public boolean postponeForDeadLetters() {
+        QueueStatistics stats = queue.statistics();
+        LiveMessage oldest = replica.state().queue().live().first();
+        if (stats.pendingDeadLetters() == 0 || oldest == null) {
+            postponedAt = null;
+            return false;
+        }
+        long deliveries = stats.delivered() + stats.gets();
+        if (postponedAt == null || deliveries != deliveriesWhenPostponed) {
+            postponedAt = replica.state().end();
+            deliveriesWhenPostponed = deliveries;
+        }
+        return oldest.id().compareTo(postponedAt) <= 0;
+    }
+
+    @Override
+    public boolean hasConsumers() {
+        return !queue.statistics().consumers().isEmpty();
+    }
+
+    @Override
+    public void queryUsage(LongConsumer callback) {
+        context.usageSource()
+                .idleNanos(replica.incarnation())
+                .thenAccept(idle -> replica.executor().execute(() -> {
+                    if (!isClosed) {
+                        callback.accept(idle);
+                    }
+                }));
+    }
+
+    @Override
+    public void delete(boolean hasWaited) {
+        if (hasWaited) {
+            context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
+        }
+        isDeleting = true;
+        context.proposals.delete(replica.incarnation(), epoch);
+    }
+
+    void close() {
+        isClosed = true;
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
+        }
+        context.deletionLog.cancel(replica.incarnation());
+    }
+}

@@ -1,0 +1,92 @@
+package io.leveret.node.cluster.replication.leader;
+
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.QueueCounts;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.core.LeaderCore;
+import io.leveret.node.cluster.replication.core.RestorePublishIds;
+import io.leveret.node.cluster.replication.leader.RestorePage.Progress;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes messages from a backup into a locally led queue. A backup includes unacked messages, so it may exceed the
+ * queue's length limits. The limits are therefore suspended until the next publish, or until they are changed. Holds
+ * one entry per page that is not on disk yet. Owned by the queue's executor.
+ */
+public final class RestoreHandler {
+    private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
+
+    private final LeaderCore core;
+    private final QueueLeader queue;
+    private final ArrayDeque<PendingPage> pending = new ArrayDeque<>(0);
+    private QueueSettings settings;
+    private boolean limitsSuspended;
+
+    RestoreHandler(LeaderCore core, QueueLeader queue, QueueSettings settings) {
+        this.core = core;
+        this.queue = queue;
+        this.settings = settings;
+    }
+
+    /** Suspends the length limits if an earlier leader had suspended them. Call before the queue starts. */
+    void start() {
+        setLimitsSuspended(RestorePublishIds.endsWithRestore(core.state()));
+    }
+
+    void configure(QueueSettings updated) {
+        limitsSuspended &=
+                updated.maxLength() == settings.maxLength() && updated.maxLengthBytes() == settings.maxLengthBytes();
+        settings = updated;
+        queue.configure(limitsSuspended ? updated.withoutLengthLimits() : updated);
+    }
+
+    /** Reinstates the queue's length limits, which are suspended during a restore. */
+    void beforePublish() {
+        setLimitsSuspended(false);
+    }
+
+    private void setLimitsSuspended(boolean suspended) {
+        if (limitsSuspended != suspended) {
+            limitsSuspended = suspended;
+            configure(settings);
+        }
+    }
+
+    void put(RestorePage page, CompletableFuture<Progress> future) {
+        if (core.isRefusingPublishes()) {
+            future.completeExceptionally(
+                    new QueueUnavailableException("its leader is moving, or has no majority of the cluster"));
+            return;
+        }
+        long restoredCount = RestorePublishIds.restoredCount(core.state(), page.restoreId());
+        long index = restoredCount + 1 - page.firstNumber();
+        for (; index >= 0 && index < page.messages().size(); index++) {
+            setLimitsSuspended(true);
+            queue.restore(page.messages().get((int) index), RestorePublishIds.of(page.restoreId(), ++restoredCount));
+        }
+        QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
+        Progress progress = new Progress(restoredCount, counts.messages());
+        pending.add(new PendingPage(core.state().end(), progress, future));
+    }
+
+    /** Completes the futures of the restored pages that are now on disk on all in-sync replicas. */
+    void endOfBatch() {
+        while (!pending.isEmpty() && pending.element().lastEvent.compareTo(core.durable()) <= 0) {
+            PendingPage page = pending.remove();
+            page.future.complete(page.progress);
+        }
+    }
+
+    /** Fails the pending pages when the leadership ends. */
+    void close() {
+        pending.forEach(page -> page.future.completeExceptionally(leaderChanged()));
+        pending.clear();
+    }
+
+    public static QueueUnavailableException leaderChanged() {
+        return new QueueUnavailableException("its leader has changed");
+    }
+}
