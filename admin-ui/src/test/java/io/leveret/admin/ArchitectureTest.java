@@ -24,7 +24,6 @@ class ArchitectureTest {
             "node",
             "vhost",
             "exchange",
-            "binding",
             "topology",
             "connection",
             "user",

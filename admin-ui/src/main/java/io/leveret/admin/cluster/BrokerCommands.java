@@ -1,5 +1,7 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.api.Operation.Call;
+
 /**
  * Applies changes to the cluster. All changes from the HTTP API and the management UI go through this interface.
  *
@@ -10,5 +12,5 @@ package io.leveret.admin.cluster;
  * </ul>
  */
 public interface BrokerCommands {
-    CommandResponse apply(Mutation mutation);
+    CommandResponse apply(Call<?> change);
 }

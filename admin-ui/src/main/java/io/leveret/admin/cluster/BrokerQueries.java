@@ -1,8 +1,9 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -11,20 +12,21 @@ import java.util.function.Consumer;
  * node refuses the request, and {@link BrokerUnavailableException} when no node responds.
  */
 public interface BrokerQueries {
-    <T> List<T> list(ControlPath path, Class<T> elementType);
+    <T> T get(Call<T> call);
 
-    <T> T get(ControlPath path, Class<T> type);
+    /** Reads the response as another type than the declared one, such as a JSON tree. */
+    <T> T get(Call<?> call, Class<T> type);
 
     /**
      * Fetches an object from the named node without failover, or from any node if the name is empty. {@code onResponse}
      * receives the name of the responding node, even if it refuses the request.
      */
-    <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse);
+    <T> T getFrom(String node, Call<T> call, Consumer<String> onResponse);
 
     /** Fetches an object, or returns empty if the node responds with 404. */
-    default <T> Optional<T> find(ControlPath path, Class<T> type) {
+    default <T> Optional<T> find(Call<T> call) {
         try {
-            return Optional.of(get(path, type));
+            return Optional.of(get(call));
         } catch (BrokerRefusedException e) {
             if (e.status() == 404) {
                 return Optional.empty();
@@ -32,9 +34,6 @@ public interface BrokerQueries {
             throw e;
         }
     }
-
-    /** Sends a read-only request that needs a body, such as a policy preview. */
-    <T> T query(ControlPath path, Object body, Class<T> type);
 
     /**
      * Checks credentials, and returns empty if they are refused. Only a password login needs a user name.
@@ -45,6 +44,6 @@ public interface BrokerQueries {
 
     /** Returns the current permissions of an internal user, or empty if the user does not exist. */
     default Optional<AuthenticatedUser> findPermissions(String user) {
-        return find(ControlPath.of("users", user, "rights"), AuthenticatedUser.class);
+        return find(AuthOperations.INTERNAL_USER.at(user));
     }
 }

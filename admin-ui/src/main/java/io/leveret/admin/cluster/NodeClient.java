@@ -1,6 +1,12 @@
 package io.leveret.admin.cluster;
 
 import io.leveret.model.Causes;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.ControlRequest;
@@ -11,6 +17,7 @@ import io.leveret.model.control.HttpTransport;
 import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.control.SignedClient;
+import io.leveret.model.view.DefinitionsView;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -26,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -55,11 +63,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int BAD_GATEWAY = 502;
     private static final int SERVICE_UNAVAILABLE = 503;
     private static final int GATEWAY_TIMEOUT = 504;
-    private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
-    private static final ControlPath MEMBERS = ControlPath.of("node", "process", "members");
+    private static final Call<?> MEMBERS = ProcessOperations.MEMBERS.at();
 
-    private static final List<ControlPath> BACKEND_PROBES =
-            List.of(ControlPath.of("auth-backends"), ControlPath.of("node", "auth-backends"));
+    private static final Set<Operation<?>> USING_BACKENDS =
+            Set.of(AuthOperations.AUTHENTICATE, AuthOperations.BACKENDS, LocalOperations.AUTH_BACKENDS);
 
     /** The timeout of a definitions import is extended by one period per this many bytes (about 100 objects). */
     private static final int BYTES_PER_TIMEOUT = 16 << 10;
@@ -89,46 +96,44 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         this.http = new HttpTransport(settings.connectTimeout());
     }
 
-    /** A request that any node can serve. */
-    private record Call(String method, ControlPath path, byte[] body, Map<String, String> headers, boolean isChange) {
+    /** A call with its serialised body, which is sent to one node after another. */
+    private record Request(Call<?> call, byte[] body, boolean isChange) {
         boolean isLogin() {
-            return path.segments().equals(AUTHENTICATE.segments());
+            return call.operation() == AuthOperations.AUTHENTICATE;
         }
 
         boolean waitsForBackends() {
-            return isLogin() || BACKEND_PROBES.contains(path);
+            return USING_BACKENDS.contains(call.operation());
         }
     }
 
-    @Override
-    public <T> List<T> list(ControlPath path, Class<T> elementType) {
-        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
-                .body();
-        JavaType type = json.getTypeFactory().constructCollectionType(List.class, elementType);
-        return parse(() -> json.readValue(body, type), path);
+    private Request query(Call<?> call) {
+        return new Request(call, serialize(call.body()), false);
     }
 
     @Override
-    public <T> T get(ControlPath path, Class<T> type) {
-        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
-                .body();
-        return parse(() -> json.readValue(body, type), path);
+    public <T> T get(Call<T> call) {
+        return read(send(query(call)), call);
     }
 
     @Override
-    public <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse) {
+    public <T> T get(Call<?> call, Class<T> type) {
+        byte[] body = requireSuccess(send(query(call))).body();
+        return parse(() -> json.readValue(body, type), call);
+    }
+
+    @Override
+    public <T> T getFrom(String node, Call<T> call, Consumer<String> onResponse) {
         List<String> errors = new ArrayList<>();
         int first = preferredIndex.get();
         for (int i = 0; i < nodes.size(); i++) {
             String address = nodes.get((first + i) % nodes.size());
             String name = fetchNodeName(address, errors);
             if (name != null && (node.isEmpty() || node.equals(name))) {
-                ControlResponse response =
-                        tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), errors);
+                ControlResponse response = tryNode(address, query(call), errors);
                 if (response != null) {
                     onResponse.accept(name);
-                    byte[] body = requireSuccess(response).body();
-                    return parse(() -> json.readValue(body, type), path);
+                    return read(response, call);
                 }
             }
         }
@@ -137,7 +142,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     private @Nullable String fetchNodeName(String address, List<String> errors) {
-        ControlResponse response = tryNode(address, new Call("GET", MEMBERS, new byte[0], Map.of(), false), errors);
+        ControlResponse response = tryNode(address, query(MEMBERS), errors);
         return response == null
                 ? null
                 : parse(() -> json.readTree(requireSuccess(response).body()), MEMBERS)
@@ -146,38 +151,28 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Fetches an object, or returns empty if its JSON exceeds {@code maxBytes} and is too costly to parse. */
-    public Optional<JsonNode> getIfSmall(ControlPath path, int maxBytes) {
-        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
-                .body();
-        return body.length > maxBytes ? Optional.empty() : Optional.of(parse(() -> json.readTree(body), path));
-    }
-
-    @Override
-    public <T> T query(ControlPath path, Object requestBody, Class<T> type) {
-        byte[] body = requireSuccess(send(new Call("POST", path, serialize(requestBody), Map.of(), false)))
-                .body();
-        return parse(() -> json.readValue(body, type), path);
+    public Optional<JsonNode> getIfSmall(Call<?> call, int maxBytes) {
+        byte[] body = requireSuccess(send(query(call))).body();
+        return body.length > maxBytes ? Optional.empty() : Optional.of(parse(() -> json.readTree(body), call));
     }
 
     @Override
     public Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials) {
-        ControlPath path = AUTHENTICATE.with("with", kind.name().toLowerCase(Locale.ROOT));
-        ControlResponse response = send(new Call("POST", path, serialize(credentials), Map.of(), false));
+        Call<AuthenticatedUser> call =
+                AuthOperations.AUTHENTICATE.at().with("with", kind.name().toLowerCase(Locale.ROOT));
+        ControlResponse response = send(query(call.withBody(credentials)));
         if (response.status() == 401) {
             throwIfSecretRejected(response);
             return Optional.empty();
         }
-        byte[] body = requireSuccess(response).body();
-        return Optional.of(parse(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
+        return Optional.of(read(response, call))
                 // Older nodes treat tokens and tickets as passwords, so accept only an external user for them.
                 .filter(user -> kind == LoginKind.PASSWORD || user.external() != null);
     }
 
     @Override
-    public CommandResponse apply(Mutation mutation) {
-        byte[] body = mutation.body() == null ? new byte[0] : serialize(mutation.body());
-        ControlResponse response =
-                requireSuccess(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
+    public CommandResponse apply(Call<?> change) {
+        ControlResponse response = requireSuccess(send(new Request(change, serialize(change.body()), true)));
         return new CommandResponse(response.status(), response.header("Location"), bodyText(response));
     }
 
@@ -187,29 +182,26 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
-    <T> void switchNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
-        Call call = new Call("GET", path, new byte[0], Map.of(), false);
+    <T> void switchNode(Call<T> call, Predicate<T> isBetter) {
         int first = preferredIndex.get();
         for (int i = 1; i < nodes.size(); i++) {
             int index = (first + i) % nodes.size();
-            ControlResponse response = tryNode(nodes.get(index), call, new ArrayList<>());
-            if (response != null
-                    && response.status() == 200
-                    && isBetter.test(parse(() -> json.readValue(response.body(), type), path))) {
+            ControlResponse response = tryNode(nodes.get(index), query(call), new ArrayList<>());
+            if (response != null && response.status() == 200 && isBetter.test(read(response, call))) {
                 preferredIndex.set(index);
                 return;
             }
         }
     }
 
-    private ControlResponse send(Call call) {
+    private ControlResponse send(Request request) {
         List<String> errors = new ArrayList<>();
         ControlResponse backendFailure = null;
         int first = preferredIndex.get();
         for (int i = 0; i < nodes.size(); i++) {
             int index = Math.floorMod(first + i, nodes.size());
-            ControlResponse response = tryNode(nodes.get(index), call, errors);
-            if (response != null && call.isLogin() && isBackendDown(response)) {
+            ControlResponse response = tryNode(nodes.get(index), request, errors);
+            if (response != null && request.isLogin() && isBackendDown(response)) {
                 backendFailure = backendFailure == null ? response : backendFailure;
             } else if (response != null) {
                 preferredIndex.compareAndSet(first, index);
@@ -223,24 +215,25 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Returns null if the request had no effect on the node, so that the next node may be tried. */
-    private @Nullable ControlResponse tryNode(String node, Call call, List<String> errors) {
+    private @Nullable ControlResponse tryNode(String node, Request request, List<String> errors) {
         try {
-            ControlRequest request = ControlRequest.of(
-                            node, call.method(), call.path().target(), call.body(), timeout(call))
+            Call<?> call = request.call();
+            ControlRequest signed = ControlRequest.of(
+                            node, call.operation().method(), call.target(), request.body(), timeout(request))
                     .by(caller.credential())
                     .withHeaders(call.headers());
-            ControlResponse response = call.waitsForBackends() ? awaitBackends(request) : client.send(request, http);
+            ControlResponse response = request.waitsForBackends() ? awaitBackends(signed) : client.send(signed, http);
             if (response.status() == SERVICE_UNAVAILABLE && isUnavailable(response)) {
                 errors.add(node + ": " + parseError(response).reason());
                 return null;
             }
             // The outcome is unknown, because the node may have applied the change before it failed.
-            if (response.status() == GATEWAY_TIMEOUT || (response.status() == SERVER_ERROR && call.isChange())) {
+            if (response.status() == GATEWAY_TIMEOUT || (response.status() == SERVER_ERROR && request.isChange())) {
                 throw new UnknownOutcomeException(parseError(response).reason());
             }
             return response;
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            errors.add(Causes.requestFailed(node, timeout(call), e));
+            errors.add(Causes.requestFailed(node, timeout(request), e));
             return null;
         } catch (PlainNodeException | SSLHandshakeException e) {
             errors.add("cannot connect to " + node + " with TLS: " + Causes.describe(e));
@@ -248,12 +241,12 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         } catch (InterruptedIOException e) {
             throw new BrokerUnavailableException("interrupted while waiting for " + node);
         } catch (IOException e) {
-            if (call.isChange()) {
-                throw new UnknownOutcomeException(
-                        Causes.requestFailed(node, timeout(call), e) + "; it is not known whether the change was made");
+            if (request.isChange()) {
+                throw new UnknownOutcomeException(Causes.requestFailed(node, timeout(request), e)
+                        + "; it is not known whether the change was made");
             }
-            errors.add(
-                    Causes.requestFailed(node, call.waitsForBackends() ? settings.queryTimeout() : timeout(call), e));
+            errors.add(Causes.requestFailed(
+                    node, request.waitsForBackends() ? settings.queryTimeout() : timeout(request), e));
             return null;
         }
     }
@@ -303,15 +296,14 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Returns the request's timeout. It grows with the size of an import, which responds only when complete. */
-    private Duration timeout(Call call) {
+    private Duration timeout(Request request) {
         // Verifying a standby cluster waits for the replication link, so it needs the longer timeout.
-        boolean isVerifying =
-                call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
-        Duration baseTimeout = call.isChange() || isVerifying || call.waitsForBackends()
+        boolean isVerifying = request.call().operation() == StandbyOperations.VERIFY;
+        Duration baseTimeout = request.isChange() || isVerifying || request.waitsForBackends()
                 ? settings.commandTimeout()
                 : settings.queryTimeout();
-        boolean isImport = call.path().segments().indexOf("definitions") == 0;
-        return isImport ? baseTimeout.multipliedBy(1L + call.body().length / BYTES_PER_TIMEOUT) : baseTimeout;
+        boolean isImport = request.call().operation().requestType() == DefinitionsView.class;
+        return isImport ? baseTimeout.multipliedBy(1L + request.body().length / BYTES_PER_TIMEOUT) : baseTimeout;
     }
 
     private ControlResponse requireSuccess(ControlResponse response) {
@@ -365,15 +357,23 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return new String(response.body(), StandardCharsets.UTF_8);
     }
 
-    private byte[] serialize(Object body) {
-        return body instanceof byte[] raw ? raw : json.writeValueAsBytes(body);
+    private byte[] serialize(@Nullable Object body) {
+        return body == null ? new byte[0] : json.writeValueAsBytes(body);
     }
 
-    private static <T> T parse(Supplier<T> parser, ControlPath path) {
+    private <T> T read(ControlResponse response, Call<T> call) {
+        JavaType item = json.constructType(call.operation().responseType());
+        JavaType type =
+                call.operation().isList() ? json.getTypeFactory().constructCollectionType(List.class, item) : item;
+        byte[] body = requireSuccess(response).body();
+        return parse(() -> json.readValue(body, type), call);
+    }
+
+    private static <T> T parse(Supplier<T> parser, Call<?> call) {
         try {
             return parser.get();
         } catch (JacksonException e) {
-            throw new BrokerUnavailableException("invalid response to " + path + " (" + e.getOriginalMessage()
+            throw new BrokerUnavailableException("invalid response to " + call + " (" + e.getOriginalMessage()
                     + "). Check that the admin and the nodes are at most one release apart");
         }
     }

@@ -1,5 +1,7 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
@@ -28,7 +30,7 @@ public class NodeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
     private static final long POLL_INTERVAL_MILLIS = 5_000;
     private static final int MAX_FAILURES = 16;
-    private static final ControlPath NODES = ControlPath.of("nodes");
+    private static final Call<List<NodeView>> NODES = NodeOperations.LIST.at();
 
     /** If successful polls are further apart than this, the start of an outage is treated as unknown. */
     private static final Duration MAX_POLL_GAP = Duration.ofMinutes(1);
@@ -66,7 +68,7 @@ public class NodeMonitor {
 
     /** Fetches the current state of all nodes. */
     public ClusterState read() {
-        return updateState(client.list(NODES, NodeView.class));
+        return updateState(client.get(NODES));
     }
 
     /** Polls the nodes. An isolated node reports all others as down, so this switches to a node in the majority. */
@@ -74,8 +76,7 @@ public class NodeMonitor {
     void poll() {
         try {
             if (!read().hasMajority()) {
-                client.switchNode(
-                        NODES, NodeView[].class, views -> new ClusterState(List.of(views), Map.of()).hasMajority());
+                client.switchNode(NODES, views -> new ClusterState(views, Map.of()).hasMajority());
             }
         } catch (BrokerUnavailableException | BrokerRefusedException e) {
             LOG.debug("The state of the nodes cannot be read", e);

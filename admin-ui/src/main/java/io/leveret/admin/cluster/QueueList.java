@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.control.QueueMeasure;
@@ -10,7 +11,6 @@ import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.Named;
 import io.leveret.model.view.QueueView;
 import java.time.Clock;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,6 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class QueueList implements ClusterCache {
-    private static final ControlPath BASE_PATH = ControlPath.of("queue-list");
     private static final int CACHE_TIME_FACTOR = 5;
     private static final long MAX_CACHE_MILLIS = 30_000;
 
@@ -64,19 +63,19 @@ public class QueueList implements ClusterCache {
 
     /** Fetches all queues, grouped by replication state, bypassing the cache. */
     public List<QueueGroup> freshGroups() {
-        return queries.list(BASE_PATH.plus("groups"), QueueGroup.class);
+        return queries.get(QueueOperations.GROUPS.at());
     }
 
     /** Fetches one metric for all queues. There are no values if the node is too old to know the metric. */
     public QueueValues values(QueueMeasure measure) {
-        return queries.find(BASE_PATH.plus("values", measure.word()), QueueValues.class)
+        return queries.find(QueueOperations.VALUES.at(measure.word()))
                 .orElseGet(() -> new QueueValues(Map.of(), Set.of()));
     }
 
     /** Fetches the worst of the diagnosed queues. If the node is too old to list them, all nodes count as unknown. */
     public DiagnosisList diagnoses(DiagnosisQuery query) {
         try {
-            return queries.query(BASE_PATH.plus("diagnoses"), query, DiagnosisList.class);
+            return queries.get(QueueOperations.DIAGNOSE.at().withBody(query));
         } catch (BrokerRefusedException e) {
             if (e.status() != 404) {
                 throw e;
@@ -92,16 +91,14 @@ public class QueueList implements ClusterCache {
 
     /** Fetches the current chart values of the busiest queues. There are none if the node is too old to list them. */
     public List<QueueSample> samples() {
-        return queries.find(BASE_PATH.plus("samples"), QueueSample[].class)
-                .map(List::of)
-                .orElse(List.of());
+        return queries.find(QueueOperations.SAMPLES.at()).orElse(List.of());
     }
 
     /** Fetches the given queues with their statistics, in the same order. Deleted queues are omitted. */
     public List<QueueView> rows(List<Key> keys) {
         QueueNames names = new QueueNames(keys.stream()
                 .collect(Collectors.groupingBy(Key::vhost, Collectors.mapping(Key::name, Collectors.toList()))));
-        Map<Key, QueueView> byKey = Arrays.stream(queries.query(BASE_PATH.plus("rows"), names, QueueView[].class))
+        Map<Key, QueueView> byKey = queries.get(QueueOperations.ROWS.at().withBody(names)).stream()
                 .collect(Collectors.toMap(Key::of, queue -> queue));
         return keys.stream().map(byKey::get).filter(Objects::nonNull).toList();
     }

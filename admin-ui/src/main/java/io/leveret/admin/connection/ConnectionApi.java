@@ -3,7 +3,6 @@ package io.leveret.admin.connection;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiAccessInterceptor;
@@ -11,10 +10,12 @@ import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.ConsumerView;
-import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import org.springframework.http.ResponseEntity;
@@ -83,7 +84,7 @@ class ConnectionApi {
     /** Ignores a connection that has closed since it was listed, so that the remaining ones are still closed. */
     private void closeIfOpen(ConnectionView connection, String reason) {
         try {
-            commands.apply(ConnectionMutations.close(connection, reason));
+            commands.apply(ConnectionOperations.CLOSE.at(connection.name()).withHeader("X-Reason", reason));
         } catch (BrokerRefusedException e) {
             if (e.status() != 404) {
                 throw e;
@@ -94,7 +95,7 @@ class ConnectionApi {
     @GetMapping("/connections/{name}")
     Object connection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         return ListQuery.selectColumns(
-                request, requireVisible(SampleWindows.of(request, ControlPath.of("connections", name)), user));
+                request, requireVisible(SampleWindows.of(request, ConnectionOperations.GET.at(name)), user));
     }
 
     @DeleteMapping("/connections/{name}")
@@ -102,18 +103,18 @@ class ConnectionApi {
             @PathVariable String name,
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
             SignedInUser user) {
-        ConnectionView connection = requireVisible(ControlPath.of("connections", name), user);
+        ConnectionView connection = requireVisible(ConnectionOperations.GET.at(name), user);
         if (!user.isAdministrator() && !user.owns(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
-        return ApiResponses.of(commands.apply(ConnectionMutations.close(connection, reason)));
+        return ApiResponses.of(
+                commands.apply(ConnectionOperations.CLOSE.at(connection.name()).withHeader("X-Reason", reason)));
     }
 
     @GetMapping("/connections/{name}/channels")
     Object channelsOfConnection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        requireVisible(ControlPath.of("connections", name), user);
-        return ListQuery.of(request)
-                .apply(queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class));
+        requireVisible(ConnectionOperations.GET.at(name), user);
+        return ListQuery.of(request).apply(queries.get(ConnectionOperations.CHANNELS_OF.at(name)));
     }
 
     @GetMapping("/channels")
@@ -132,8 +133,8 @@ class ConnectionApi {
 
     @GetMapping("/channels/{name}")
     Object channel(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        ControlPath path = SampleWindows.of(request, ControlPath.of("channels", name));
-        ChannelView channel = ApiException.orNotFound(queries.find(path, ChannelView.class));
+        Call<ChannelView> call = SampleWindows.of(request, ConnectionOperations.CHANNEL.at(name));
+        ChannelView channel = ApiException.orNotFound(queries.find(call));
         if (!user.maySeeClientsOf(channel.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
@@ -142,22 +143,22 @@ class ConnectionApi {
 
     @GetMapping("/consumers")
     Object consumers(HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(visibleConsumers(ControlPath.of("consumers"), user));
+        return ListQuery.of(request).apply(visibleConsumers(ConnectionOperations.CONSUMERS.at(), user));
     }
 
     @GetMapping("/consumers/{vhost}")
     Object consumers(@PathVariable String vhost, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(visibleConsumers(ControlPath.of("consumers", vhost), user));
+        return ListQuery.of(request).apply(visibleConsumers(ConnectionOperations.CONSUMERS_IN_VHOST.at(vhost), user));
     }
 
-    private List<ConsumerView> visibleConsumers(ControlPath path, SignedInUser user) {
-        return queries.list(path, ConsumerView.class).stream()
+    private List<ConsumerView> visibleConsumers(Call<List<ConsumerView>> call, SignedInUser user) {
+        return queries.get(call).stream()
                 .filter(consumer -> user.maySeeClientsOf(consumer.channel().user()))
                 .toList();
     }
 
-    private ConnectionView requireVisible(ControlPath path, SignedInUser user) {
-        ConnectionView connection = ApiException.orNotFound(queries.find(path, ConnectionView.class));
+    private ConnectionView requireVisible(Call<ConnectionView> call, SignedInUser user) {
+        ConnectionView connection = ApiException.orNotFound(queries.find(call));
         if (!user.maySeeClientsOf(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
@@ -165,22 +166,20 @@ class ConnectionApi {
     }
 
     private List<ConnectionView> visibleConnections(HttpServletRequest request, SignedInUser user) {
-        List<ConnectionView> connections =
-                queries.list(SampleWindows.of(request, ControlPath.of("connections")), ConnectionView.class);
+        List<ConnectionView> connections = queries.get(SampleWindows.of(request, ConnectionOperations.LIST.at()));
         return connections.stream()
                 .filter(connection -> user.maySeeClientsOf(connection.user()))
                 .toList();
     }
 
     private List<ChannelView> visibleChannels(HttpServletRequest request, SignedInUser user) {
-        List<ChannelView> channels =
-                queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
+        List<ChannelView> channels = queries.get(SampleWindows.of(request, ConnectionOperations.CHANNELS.at()));
         return channels.stream()
                 .filter(channel -> user.maySeeClientsOf(channel.user()))
                 .toList();
     }
 
     private void requireVhost(String vhost) {
-        ApiException.orNotFound(queries.find(ControlPath.of("vhosts", vhost).withoutStats(), VhostView.class));
+        ApiException.orNotFound(queries.find(VhostOperations.GET.at(vhost).withoutStats()));
     }
 }

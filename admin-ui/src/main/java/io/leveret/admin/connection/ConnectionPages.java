@@ -4,8 +4,6 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterClock;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.ColumnSelection;
 import io.leveret.admin.web.page.Confirmation;
@@ -13,7 +11,8 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
-import io.leveret.model.view.ChannelView;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.ConnectionView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -61,7 +60,7 @@ class ConnectionPages {
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        ConnectionView connection = queries.get(ControlPath.of("connections", close), ConnectionView.class);
+        ConnectionView connection = queries.get(ConnectionOperations.GET.at(close));
         if (!frame.user().owns(connection.user())) {
             NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
@@ -75,7 +74,7 @@ class ConnectionPages {
                 .requireConfirmed(fields);
         String closeReason = reason.isBlank() ? "Closed by " + frame.user().name() : reason;
         try {
-            commands.apply(ConnectionMutations.close(connection, closeReason));
+            commands.apply(ConnectionOperations.CLOSE.at(connection.name()).withHeader("X-Reason", closeReason));
             flash.addFlashAttribute("done", "Connection " + client + " is closed.");
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());
@@ -85,7 +84,7 @@ class ConnectionPages {
 
     @GetMapping("/channels")
     String channels(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
-        List<ChannelRow> channels = queries.list(ControlPath.of("channels"), ChannelView.class).stream()
+        List<ChannelRow> channels = queries.get(ConnectionOperations.CHANNELS.at()).stream()
                 .filter(channel -> isVisible(frame, channel.vhost(), channel.user()))
                 .map(ChannelRow::new)
                 .toList();
@@ -102,7 +101,7 @@ class ConnectionPages {
     }
 
     private List<ConnectionView> visibleConnections(PageFrame frame) {
-        return queries.list(ControlPath.of("connections"), ConnectionView.class).stream()
+        return queries.get(ConnectionOperations.LIST.at()).stream()
                 .filter(connection -> isVisible(frame, connection.vhost(), connection.user()))
                 .toList();
     }

@@ -2,8 +2,6 @@ package io.leveret.admin.connection;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterClock;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.page.ClientLink;
@@ -13,6 +11,8 @@ import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
@@ -49,9 +49,9 @@ class DetailPages {
 
     @GetMapping("/connections/{name}")
     String connection(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
-        ConnectionView connection = queries.get(ControlPath.of("connections", name), ConnectionView.class);
+        ConnectionView connection = queries.get(ConnectionOperations.GET.at(name));
         requireOwnerOrMonitoring(frame, connection.user());
-        List<ChannelView> channels = queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class);
+        List<ChannelView> channels = queries.get(ConnectionOperations.CHANNELS_OF.at(name));
         model.addAttribute("row", new ConnectionRow(connection, clock));
         model.addAttribute("one", connection);
         model.addAttribute("channels", channels.stream().map(ChannelRow::new).toList());
@@ -65,7 +65,7 @@ class DetailPages {
 
     @GetMapping("/channels/{name}")
     String channel(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
-        ChannelView channel = queries.get(ControlPath.of("channels", name), ChannelView.class);
+        ChannelView channel = queries.get(ConnectionOperations.CHANNEL.at(name));
         requireOwnerOrMonitoring(frame, channel.user());
         model.addAttribute("one", channel);
         model.addAttribute("row", new ChannelRow(channel));

@@ -1,13 +1,11 @@
 package io.leveret.admin.crosscluster;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Page;
-import io.leveret.model.view.StandbyView;
+import io.leveret.model.api.StandbyOperations;
+import io.leveret.model.api.Tag;
 import java.util.List;
-import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 
@@ -23,11 +21,11 @@ class StandbyPage {
     @GetMapping("/replication")
     @RequiresTag(Tag.MONITORING)
     String replication(Model model) {
-        List<VhostRow> rows = queries.find(ControlPath.of("standby"), StandbyView[].class).stream()
-                .flatMap(Stream::of)
+        List<VhostRow> rows = queries.find(StandbyOperations.LIST.at()).stream()
+                .flatMap(List::stream)
                 .map(standby -> standby.link() == null
                         ? standby
-                        : queries.find(ControlPath.of("standby", standby.vhost()), StandbyView.class)
+                        : queries.find(StandbyOperations.GET.at(standby.vhost()))
                                 .orElse(standby))
                 .map(VhostRow::new)
                 .toList();

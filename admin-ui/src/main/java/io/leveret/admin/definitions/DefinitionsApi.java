@@ -2,21 +2,16 @@ package io.leveret.admin.definitions;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.DryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.SupportsDryRun;
+import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.view.DefinitionsView;
-import io.leveret.model.view.ImportProgress;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -39,27 +34,17 @@ class DefinitionsApi {
         this.commands = commands;
     }
 
-    @GetMapping({"/definitions", "/all-configuration"})
-    @RequiresTag(Tag.ADMINISTRATOR)
+    @GetMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
     ResponseEntity<Object> export(
-            @RequestParam(required = false) @Nullable String download, HttpServletRequest request) {
-        DefinitionsView definitions = queries.get(ControlPath.of("definitions"), DefinitionsView.class);
-        return fileResponse(ListQuery.selectColumns(request, definitions), download);
-    }
-
-    @GetMapping("/definitions/{vhost}")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> export(
-            @PathVariable String vhost,
+            @PathVariable(required = false) @Nullable String vhost,
             @RequestParam(required = false) @Nullable String download,
             HttpServletRequest request) {
-        DefinitionsView definitions = queries.get(ControlPath.of("definitions", vhost), DefinitionsView.class);
+        DefinitionsView definitions = queries.get(
+                vhost == null ? DefinitionOperations.EXPORT.at() : DefinitionOperations.EXPORT_VHOST.at(vhost));
         return fileResponse(ListQuery.selectColumns(request, definitions), download);
     }
 
     @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
-    @RequiresTag(Tag.ADMINISTRATOR)
-    @SupportsDryRun
     ResponseEntity<Object> importDefinitions(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestBody(required = false) byte @Nullable [] body,
@@ -74,18 +59,10 @@ class DefinitionsApi {
                 commands.apply(isEnabled(request, "report") ? upload.importWithReport() : upload.plainImport()));
     }
 
-    @GetMapping("/imports")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    List<ImportProgress> imports() {
-        return DefinitionsUpload.importsInProgress(queries);
-    }
-
     /** Handles a multipart upload from a web form or {@code curl -F}. The file part may have any name. */
     @PostMapping(
             path = {"/definitions", "/all-configuration", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
-    @RequiresTag(Tag.ADMINISTRATOR)
-    @SupportsDryRun
     ResponseEntity<Object> upload(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestParam Map<String, MultipartFile> files,

@@ -3,15 +3,16 @@ package io.leveret.admin.definitions;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportReport;
 import jakarta.servlet.http.HttpServletResponse;
@@ -61,11 +62,12 @@ class DefinitionsPages {
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> export(
             @RequestParam(defaultValue = "") String of, @ModelAttribute("frame") PageFrame frame) {
-        ControlPath path = of.isEmpty() ? ControlPath.of("definitions") : ControlPath.of("definitions", of);
+        Call<DefinitionsView> call =
+                of.isEmpty() ? DefinitionOperations.EXPORT.at() : DefinitionOperations.EXPORT_VHOST.at(of);
         String name = (frame.clusterName() + (of.isEmpty() ? "" : "-" + of)).replaceAll("[^A-Za-z0-9._-]", "_");
         return ResponseEntity.ok()
                 .header("Content-Disposition", "attachment; filename=" + name + ".json")
-                .body(queries.get(path, DefinitionsView.class));
+                .body(queries.get(call));
     }
 
     @PostMapping("/definitions")

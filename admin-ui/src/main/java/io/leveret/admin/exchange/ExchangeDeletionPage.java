@@ -3,13 +3,13 @@ package io.leveret.admin.exchange;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
@@ -44,7 +44,7 @@ class ExchangeDeletionPage {
     String showConfirmation(
             @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), in);
-        ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
+        ExchangeView exchange = queries.get(ExchangeOperations.GET.at(in, name));
         Bindings bindings = bindings(in, name);
         List<ExchangeView.Incoming> publishers = exchange.incoming();
         model.addAttribute("one", exchange);
@@ -71,7 +71,7 @@ class ExchangeDeletionPage {
                 flash.addFlashAttribute("refused", "Bindings were added in the meantime. Review them first.");
                 return "redirect:" + link(in, name);
             }
-            commands.apply(ExchangeMutations.delete(in, name, count == 0));
+            commands.apply(ExchangeOperations.DELETE.at(in, name).withFlag("if-unused", count == 0));
             flash.addFlashAttribute(
                     "done",
                     "Exchange " + Formats.qualified(name, in) + " is deleted, with " + Formats.count(count, "binding")
@@ -87,10 +87,12 @@ class ExchangeDeletionPage {
     private record Bindings(int size, List<BindingView> first) {}
 
     private Bindings bindings(String vhost, String name) {
-        ControlPath path = ExchangeMutations.path(vhost, name);
-        BindingPage outgoing = queries.get(ExchangeMutations.bindingsPage(path, "", 1), BindingPage.class);
+        BindingPage outgoing = queries.get(ExchangeOperations.BINDINGS_PAGE
+                .at(vhost, name)
+                .with("page", "1")
+                .with("text", ""));
         // A binding from the exchange to itself appears in both lists.
-        List<BindingView> incoming = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
+        List<BindingView> incoming = queries.get(ExchangeOperations.BINDINGS_TO.at(vhost, name)).stream()
                 .filter(binding -> !binding.source().equals(name))
                 .toList();
         return new Bindings(

@@ -1,11 +1,9 @@
 package io.leveret.admin.exchange;
 
-import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.CommandResponse;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.form.FormMessage;
@@ -22,6 +20,8 @@ import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.PublishRequest;
@@ -98,8 +98,7 @@ class ExchangePage {
 
     private String page(String vhost, String name, PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
-        ControlPath path = ExchangeMutations.path(vhost, name);
-        ExchangeView exchange = queries.get(path, ExchangeView.class);
+        ExchangeView exchange = queries.get(ExchangeOperations.GET.at(vhost, name));
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
         model.addAttribute("one", exchange);
         List<ExchangeView.Incoming> senders = exchange.incoming();
@@ -108,10 +107,10 @@ class ExchangePage {
                 senders == null
                         ? List.of()
                         : senders.stream().map(PublisherRow::new).toList());
-        model.addAttribute("from", outgoingBindings(path, frame.query()));
+        model.addAttribute("from", outgoingBindings(vhost, name, frame.query()));
         model.addAttribute(
                 "to",
-                queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
+                queries.get(ExchangeOperations.BINDINGS_TO.at(vhost, name)).stream()
                         .map(BindingRow::from)
                         .toList());
         model.addAttribute(
@@ -126,11 +125,11 @@ class ExchangePage {
         return "exchange/page";
     }
 
-    private TableList<BindingRow> outgoingBindings(ControlPath exchange, PageQuery query) {
-        BindingPage page = queries.get(
-                ExchangeMutations.bindingsPage(
-                        exchange, query.value("bound"), TableList.parseInt(query.value("page"), 1)),
-                BindingPage.class);
+    private TableList<BindingRow> outgoingBindings(String vhost, String exchange, PageQuery query) {
+        BindingPage page = queries.get(ExchangeOperations.BINDINGS_PAGE
+                .at(vhost, exchange)
+                .with("page", String.valueOf(TableList.parseInt(query.value("page"), 1)))
+                .with("text", query.value("bound")));
         return TableList.ofPage(
                 page.bindings().stream().map(BindingRow::to).toList(),
                 page.total(),
@@ -174,21 +173,24 @@ class ExchangePage {
         String destination = fields.getOrDefault("destination", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(vhost, name, targetKind(fields), destination, declaration));
+        commands.apply(BindingOperations.BIND
+                .at(vhost, name, targetKind(fields), destination)
+                .withBody(declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
         Confirmation.forUnbind(name, destination, Paths.exchange(vhost, name)).requireConfirmed(fields);
-        commands.apply(
-                BindingMutations.unbind(vhost, name, targetKind(fields), destination, fields.getOrDefault("key", "~")));
+        commands.apply(BindingOperations.UNBIND.at(
+                vhost, name, targetKind(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         PublishRequest message = FormMessage.of(fields, fields.getOrDefault("routing_key", ""));
-        CommandResponse response = commands.apply(ExchangeMutations.publish(vhost, name, message));
+        CommandResponse response =
+                commands.apply(ExchangeOperations.PUBLISH.at(vhost, name).withBody(message));
         JsonNode outcome = Json.parse(response.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");

@@ -3,7 +3,6 @@ package io.leveret.admin.exchange;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ColumnSelection;
@@ -13,6 +12,7 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
@@ -139,7 +139,7 @@ class ExchangePages {
 
     @GetMapping("/exchanges")
     String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
-        List<ExchangeRow> rows = queries.list(ControlPath.of("exchanges"), ExchangeView.class).stream()
+        List<ExchangeRow> rows = queries.get(ExchangeOperations.LIST.at()).stream()
                 .filter(exchange -> frame.shows(exchange.vhost()))
                 .map(ExchangeRow::new)
                 .toList();
@@ -173,7 +173,8 @@ class ExchangePages {
                     form.value("autoDelete").equals("true"),
                     form.value("internal").equals("true"),
                     ExchangeHints.EDITOR.parse(form));
-            boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration))
+            boolean isNew = commands.apply(
+                            ExchangeOperations.DECLARE.at(in, name).withBody(declaration))
                     .isCreated();
             flash.addFlashAttribute(
                     "done", "Exchange " + Formats.qualified(name, in) + (isNew ? " is declared." : " already exists."));

@@ -3,16 +3,16 @@ package io.leveret.admin.federation;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.view.FederationLinkView;
-import io.leveret.model.view.ParameterView;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.ParameterOperations;
+import io.leveret.model.api.Tag;
+import io.leveret.model.control.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +42,13 @@ class FederationPages {
     String federation(@ModelAttribute("frame") PageFrame frame, Model model) {
         model.addAttribute(
                 "rows",
-                queries.list(ControlPath.of("federation-links"), FederationLinkView.class).stream()
+                queries.get(BridgeOperations.LINKS.at()).stream()
                         .filter(link -> frame.shows(link.vhost()))
                         .map(link -> new LinkRow(link, frame.cluster()))
                         .toList());
         model.addAttribute(
                 "upstreams",
-                queries.list(ControlPath.of("parameters", "federation-upstream"), ParameterView.class).stream()
+                queries.get(ParameterOperations.LIST_OF_COMPONENT.at("federation-upstream")).stream()
                         .filter(parameter -> frame.shows(parameter.vhost()))
                         .toList());
         return "federation/list";
@@ -73,11 +73,11 @@ class FederationPages {
                                     "Delete upstream",
                                     "/federation")
                             .requireConfirmed(fields);
-                    commands.apply(FederationMutations.delete(vhost, name));
+                    commands.apply(ParameterOperations.CLEAR.at("federation-upstream", vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");
                 }
                 case "restart" -> {
-                    commands.apply(FederationMutations.restart(vhost, name));
+                    commands.apply(BridgeOperations.RESTART_LINK.at(vhost, name));
                     flash.addFlashAttribute("done", "The federation link is restarting.");
                 }
                 default -> save(fields, vhost, name.strip(), flash);
@@ -109,7 +109,8 @@ class FederationPages {
                 definition.put(key, Long.parseLong(value));
             }
         }
-        commands.apply(FederationMutations.save(vhost, name, definition));
+        commands.apply(
+                ParameterOperations.SET.at("federation-upstream", vhost, name).withBody(new Value(definition)));
         flash.addFlashAttribute("done", "The upstream " + name + " is saved.");
     }
 }

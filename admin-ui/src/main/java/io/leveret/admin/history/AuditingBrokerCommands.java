@@ -7,15 +7,17 @@ import io.leveret.admin.cluster.Caller;
 import io.leveret.admin.cluster.ClusterCache;
 import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.CommandResponse;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.NodeClient;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.PasswordRedactor;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.timeline.TimelineEntry;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,14 +56,14 @@ class AuditingBrokerCommands implements BrokerCommands {
     }
 
     @Override
-    public CommandResponse apply(Mutation mutation) {
+    public CommandResponse apply(Call<?> call) {
         String id = UUID.randomUUID().toString();
         Change change = recordStart(
-                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, fetchState(mutation)), mutation);
+                new Change(id, clock.instant(), caller.name(), caller.via(), describe(call), fetchState(call)));
         try {
-            CommandResponse response = send(mutation.withHeader(TimelineEntry.ID_HEADER, id)
-                    .withHeader(TimelineEntry.VIA_HEADER, caller.via()));
-            recordOutcome(change, Change.Outcome.DONE, null, fetchState(mutation));
+            CommandResponse response = send(
+                    call.withHeader(TimelineEntry.ID_HEADER, id).withHeader(TimelineEntry.VIA_HEADER, caller.via()));
+            recordOutcome(change, Change.Outcome.DONE, null, fetchState(call));
             return response;
         } catch (BrokerRefusedException e) {
             recordOutcome(change, Change.Outcome.REFUSED, e.getMessage(), null);
@@ -75,24 +77,33 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
     }
 
+    private static TimelineEntry.Action describe(Call<?> call) {
+        return Objects.requireNonNull(call.operation().audit()).describe(call.variables(), field -> {
+            JsonNode value = Json.toTree(call.body()).path(field);
+            return value.isArray()
+                    ? value.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "))
+                    : value.asString("");
+        });
+    }
+
     /** Sends the change and clears the caches, even on failure, because the change may still have been applied. */
-    private CommandResponse send(Mutation mutation) {
+    private CommandResponse send(Call<?> call) {
         try {
-            return client.apply(mutation);
+            return client.apply(call);
         } finally {
             caches.forEach(ClusterCache::clear);
         }
     }
 
     /** Returns the object's current definition as JSON, or null if it does not exist. */
-    private @Nullable String fetchState(Mutation mutation) {
-        ControlPath statePath = mutation.subject().statePath();
-        if (statePath == null) {
+    private @Nullable String fetchState(Call<?> call) {
+        Operation<?> getter = call.operation().auditedState();
+        if (getter == null) {
             return null;
         }
         try {
-            JsonNode object =
-                    client.getIfSmall(statePath.withoutStats(), MAX_JSON_CHARS).orElse(null);
+            JsonNode object = client.getIfSmall(getter.at(call.variables()).withoutStats(), MAX_JSON_CHARS)
+                    .orElse(null);
             if (object == null) {
                 return TimelineEntry.Result.NOT_STORED;
             }
@@ -105,16 +116,16 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
     }
 
-    private @Nullable Change recordStart(Change change, Mutation mutation) {
+    private @Nullable Change recordStart(Change change) {
         try {
             writer.insert(change);
             return change;
         } catch (DataAccessException | TransactionException e) {
             LOG.error(
                     "The history database has failed. This change is not recorded: {} {} {}",
-                    mutation.verb(),
-                    mutation.subject().kind(),
-                    mutation.subject().name(),
+                    change.verb(),
+                    change.kind(),
+                    change.name(),
                     e);
             return null;
         }

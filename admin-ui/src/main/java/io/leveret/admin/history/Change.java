@@ -1,6 +1,5 @@
 package io.leveret.admin.history;
 
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.PasswordRedactor;
 import io.leveret.model.timeline.QueueSet;
@@ -93,7 +92,13 @@ public class Change {
     /** Required by JPA. */
     protected Change() {}
 
-    Change(String entryId, Instant madeAt, String userName, String via, Mutation mutation, @Nullable String before) {
+    Change(
+            String entryId,
+            Instant madeAt,
+            String userName,
+            String via,
+            TimelineEntry.Action action,
+            @Nullable String before) {
         this.entryId = entryId;
         this.topic = LOCAL;
         this.madeAt = madeAt;
@@ -101,8 +106,7 @@ public class Change {
         this.userName = userName;
         this.via = via;
         this.before = before;
-        Mutation.Subject subject = mutation.subject();
-        setAction(new TimelineEntry.Action(mutation.verb(), subject.kind(), subject.vhost(), subject.name()));
+        setAction(action);
         assignTopic();
     }
 

@@ -2,15 +2,14 @@ package io.leveret.admin.history;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.TimelineQuery;
 import java.util.List;
@@ -73,13 +72,13 @@ class HistoryPages {
         } else {
             NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
-        ControlPath path = ControlPath.of(row.earlier().path(), change.vhost(), change.name());
+        PolicyOperations policies = PolicyOperations.forPath(row.earlier().path());
         Map<String, Object> before = Json.parseObject(row.entry().result().before());
         try {
             commands.apply(
                     before.isEmpty()
-                            ? Mutation.delete(change.kind(), change.vhost(), change.name(), path)
-                            : Mutation.put(change.kind(), change.vhost(), change.name(), path, before));
+                            ? policies.delete.at(change.vhost(), change.name())
+                            : policies.save.at(change.vhost(), change.name()).withBody(before));
             flash.addFlashAttribute(
                     "done", "Policy " + Formats.qualified(change.name(), change.vhost()) + " is as it was before.");
         } catch (BrokerRefusedException e) {

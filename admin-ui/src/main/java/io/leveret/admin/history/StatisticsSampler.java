@@ -3,7 +3,7 @@ package io.leveret.admin.history;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
+import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
 import java.time.Clock;
@@ -117,7 +117,7 @@ public class StatisticsSampler {
 
     private StatisticsSample.@Nullable Sample takeSample() {
         try {
-            OverviewView overview = queries.get(ControlPath.of("overview"), OverviewView.class);
+            OverviewView overview = queries.get(ClusterOperations.OVERVIEW.at());
             pollsToSkip = Math.min(MAX_SKIPPED_POLLS, overview.objectTotals().queues() / QUEUES_PER_SKIPPED_POLL);
             MessageStats stats = overview.messageStats();
             return new StatisticsSample.Sample(

@@ -1,7 +1,7 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
+import io.leveret.model.api.Tag;
 import io.leveret.model.timeline.TimelineEntry;
 import java.util.Optional;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.leveret.admin.history;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.timeline.TimelinePage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,8 +24,6 @@ class TimelineImporter {
 
     /** Maximum wait for the lock, so that readers do not pile up behind an unresponsive node. */
     private static final long LOCK_TIMEOUT_SECONDS = 3;
-
-    private static final ControlPath TIMELINE_PATH = ControlPath.of("node", "timeline");
 
     private final BrokerQueries queries;
     private final HistoryWriter writer;
@@ -74,7 +72,7 @@ class TimelineImporter {
     private void importPages() {
         TimelinePage page;
         do {
-            page = queries.get(TIMELINE_PATH.with("after", cursor), TimelinePage.class);
+            page = queries.get(PeerOperations.TIMELINE.at().with("after", cursor));
             if (!page.entries().isEmpty()) {
                 writer.importEntries(page.entries());
             }

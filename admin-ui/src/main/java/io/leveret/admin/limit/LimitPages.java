@@ -3,16 +3,16 @@ package io.leveret.admin.limit;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.LimitMutations;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.LimitRow;
 import io.leveret.admin.web.page.LimitUsage;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.Tag;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
@@ -49,13 +49,13 @@ class LimitPages {
     String limits(@ModelAttribute("frame") PageFrame frame, Model model) {
         LimitUsage usage = new LimitUsage(queries, queueList);
         List<LimitRow> vhosts = new ArrayList<>();
-        for (VhostLimitsView view : queries.list(ControlPath.of("vhost-limits"), VhostLimitsView.class)) {
+        for (VhostLimitsView view : queries.get(VhostOperations.ALL_LIMITS.at())) {
             view.value()
                     .forEach((limit, value) -> vhosts.add(
                             new LimitRow(VHOST, view.vhost(), limit, value, usage.ofVhost(view.vhost(), limit))));
         }
         List<LimitRow> users = new ArrayList<>();
-        for (UserLimitsView view : queries.list(ControlPath.of("user-limits"), UserLimitsView.class)) {
+        for (UserLimitsView view : queries.get(UserOperations.ALL_LIMITS.at())) {
             view.value()
                     .forEach((limit, value) ->
                             users.add(new LimitRow(USER, view.user(), limit, value, usage.ofUser(view.user(), limit))));
@@ -68,7 +68,7 @@ class LimitPages {
         model.addAttribute("userLimits", USER_LIMITS);
         model.addAttribute(
                 "users",
-                queries.list(ControlPath.of("users"), UserView.class).stream()
+                queries.get(UserOperations.LIST.at()).stream()
                         .map(UserView::name)
                         .toList());
         return "limit/list";
@@ -91,8 +91,8 @@ class LimitPages {
             if (action.equals("clear")) {
                 commands.apply(
                         isVhost
-                                ? LimitMutations.clearVhostLimit(owner, limit)
-                                : LimitMutations.clearUserLimit(owner, limit));
+                                ? VhostOperations.CLEAR_LIMIT.at(owner, limit)
+                                : UserOperations.CLEAR_LIMIT.at(owner, limit));
                 flash.addFlashAttribute("done", "The limit " + limit + " of " + label + " is cleared.");
             } else if (!value.matches("-1|[0-9]{1,9}")) {
                 flash.addFlashAttribute(
@@ -101,8 +101,8 @@ class LimitPages {
                 Value number = new Value(Integer.valueOf(value));
                 commands.apply(
                         isVhost
-                                ? LimitMutations.setVhostLimit(owner, limit, number)
-                                : LimitMutations.setUserLimit(owner, limit, number));
+                                ? VhostOperations.SET_LIMIT.at(owner, limit).withBody(number)
+                                : UserOperations.SET_LIMIT.at(owner, limit).withBody(number));
                 flash.addFlashAttribute("done", "The limit " + limit + " of " + label + " is " + value + ".");
             }
         } catch (BrokerRefusedException e) {

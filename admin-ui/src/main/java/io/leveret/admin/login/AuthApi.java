@@ -1,7 +1,6 @@
 package io.leveret.admin.login;
 
 import io.leveret.admin.security.LoginSettings;
-import io.leveret.admin.security.PublicEndpoint;
 import io.leveret.admin.sso.SsoSettings;
 import io.leveret.admin.web.api.Api;
 import java.util.LinkedHashMap;
@@ -18,7 +17,6 @@ class AuthApi {
     }
 
     @GetMapping("/auth")
-    @PublicEndpoint
     Object auth() {
         SsoSettings sso = settings.sso();
         if (sso == null) {

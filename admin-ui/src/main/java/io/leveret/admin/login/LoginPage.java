@@ -3,12 +3,12 @@ package io.leveret.admin.login;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.LoginFailureCookie;
 import io.leveret.admin.security.LoginSettings;
 import io.leveret.admin.security.PublicEndpoint;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.view.NamedView;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.NodeOperations;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -47,9 +47,8 @@ class LoginPage {
         model.addAttribute("hasSso", settings.sso() != null);
         try {
             model.addAttribute(
-                    "cluster",
-                    queries.get(ControlPath.of("cluster-name"), NamedView.class).name());
-            long running = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
+                    "cluster", queries.get(ClusterOperations.GET_NAME.at()).name());
+            long running = queries.get(NodeOperations.LIST.at()).stream()
                     .filter(NodeView::isRunning)
                     .count();
             model.addAttribute("nodes", Formats.count(running, "node") + " running");

@@ -4,7 +4,6 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterSettings;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.EncryptedCookie;
 import io.leveret.admin.security.ExternalLoginManager;
 import io.leveret.admin.security.LoginFailedException;
@@ -16,12 +15,13 @@ import io.leveret.admin.security.SavedRequestCookie;
 import io.leveret.admin.sso.OidcClient;
 import io.leveret.admin.sso.PendingLogin;
 import io.leveret.admin.sso.ProviderException;
+import io.leveret.model.api.AuthOperations;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Controller;
@@ -103,8 +103,8 @@ class SsoPages {
     }
 
     private String tokenRefusalHint() {
-        boolean acceptsTokens = queries.find(ControlPath.of("auth-chain"), String[].class).stream()
-                .flatMap(Arrays::stream)
+        boolean acceptsTokens = queries.find(AuthOperations.CHAIN.at()).stream()
+                .flatMap(List::stream)
                 .anyMatch(backend -> backend.startsWith("oauth2"));
         return acceptsTokens
                 ? "The node's log has the reason. Check the token's audience and auth_oauth2.resource_server_id."

@@ -3,12 +3,13 @@ package io.leveret.admin.migration;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.MigrationOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -37,7 +38,7 @@ class MigrationPages {
     @GetMapping("/migration")
     @RequiresTag(Tag.ADMINISTRATOR)
     String migration(Model model) {
-        Optional<MigrationView> migration = queries.find(MigrationMutations.PATH, MigrationView.class);
+        Optional<MigrationView> migration = queries.find(MigrationOperations.STATUS.at());
         model.addAttribute("migration", migration.orElse(null));
         model.addAttribute(
                 "rows",
@@ -62,7 +63,7 @@ class MigrationPages {
         try {
             if (step.equals("check")) {
                 MigrationReport report =
-                        queries.query(MigrationMutations.CHECK, Map.of("from", from.strip()), MigrationReport.class);
+                        queries.get(MigrationOperations.CHECK.at().withBody(Map.of("from", from.strip())));
                 model.addAttribute("report", report);
                 return migration(model);
             }
@@ -70,19 +71,27 @@ class MigrationPages {
                 case "start" -> {
                     List<String> brokers =
                             amqp.isBlank() ? List.of() : List.of(amqp.strip().split("[,\\s]+"));
-                    start(MigrationMutations.start(Map.of("from", from.strip(), "amqp", brokers)), flash);
+                    start(
+                            MigrationOperations.START.at().withBody(Map.of("from", from.strip(), "amqp", brokers)),
+                            flash);
                     yield "The definitions are imported, and all queues are ready to migrate. Move the consumers now, then"
                             + " the publishers.";
                 }
                 case "drain" -> {
-                    commands.apply(MigrationMutations.drain(pattern));
+                    commands.apply(MigrationOperations.DRAIN.at().withBody(Map.of("pattern", pattern)));
                     yield "These queues are being drained.";
                 }
                 case "back" -> {
-                    commands.apply(MigrationMutations.moveBack());
+                    commands.apply(MigrationOperations.REVERSE.at());
                     yield "Messages now flow back to the source cluster.";
                 }
-                default -> finish(MigrationMutations.finish(force, ignoreClients), flash);
+                default ->
+                    finish(
+                            MigrationOperations.FINISH
+                                    .at()
+                                    .withFlag("ignore-clients", ignoreClients)
+                                    .withFlag("force", force),
+                            flash);
             };
             flash.addFlashAttribute("done", message);
         } catch (BrokerRefusedException e) {
@@ -99,7 +108,7 @@ class MigrationPages {
         return "redirect:/migration";
     }
 
-    private void start(Mutation step, RedirectAttributes flash) {
+    private void start(Call<MigrationReport> step, RedirectAttributes flash) {
         String warning = applyStep(step).policyWarning();
         if (!warning.isEmpty()) {
             flash.addFlashAttribute(
@@ -108,11 +117,11 @@ class MigrationPages {
         }
     }
 
-    private MigrationReport applyStep(Mutation step) {
+    private MigrationReport applyStep(Call<MigrationReport> step) {
         return Json.fromTree(Json.parse(commands.apply(step).body()), MigrationReport.class);
     }
 
-    private String finish(Mutation step, RedirectAttributes flash) {
+    private String finish(Call<MigrationReport> step, RedirectAttributes flash) {
         MigrationReport report = applyStep(step);
         List<String> notMoved = report.findings().stream()
                 .filter(finding -> finding.result().equals(MigrationFinding.IMPOSSIBLE))

@@ -2,13 +2,11 @@ package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ClusterMutations;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
-import io.leveret.model.view.FeatureView;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Tag;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -29,14 +27,14 @@ class FeaturePages {
 
     @GetMapping("/feature-flags")
     String page(Model model) {
-        model.addAttribute("flags", queries.list(ControlPath.of("feature-flags"), FeatureView.class));
+        model.addAttribute("flags", queries.get(ClusterOperations.LIST_FEATURES.at()));
         return "node/features";
     }
 
     @PostMapping("/feature-flags")
     String enable(@RequestParam String name, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            commands.apply(ClusterMutations.enableFeature(name));
+            commands.apply(ClusterOperations.ENABLE_FEATURE.at(name));
             return "The feature flag " + name + " is enabled.";
         });
         return "redirect:/feature-flags";

@@ -3,10 +3,14 @@ package io.leveret.admin.node;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
+import io.leveret.admin.web.api.ApiRequests;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.AuthBackendView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -32,8 +36,6 @@ class HealthApi {
     private static final String NODE_HEADER = "Leveret-Node";
 
     private static final String QUORUM_LEADERS = "/health/checks/quorum-queues-without-elected-leaders";
-    private static final ControlPath METADATA_STORE =
-            ControlPath.of("health", "checks", "metadata-store", "initialized");
 
     private final BrokerQueries queries;
     private final String localNode;
@@ -43,27 +45,27 @@ class HealthApi {
         this.localNode = localNode;
     }
 
-    @GetMapping("/aliveness-test/{vhost}")
-    Object aliveness(
-            @PathVariable String vhost, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        return check(node, response, ControlPath.of("aliveness-test", vhost));
-    }
-
-    @GetMapping("/healthchecks/node")
-    Object localNodeHealth(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        return check(node, response, ControlPath.of("healthchecks", "node"));
+    @GetMapping({
+        "/aliveness-test/{vhost}",
+        "/healthchecks/node",
+        "/health/checks/protocol-listener/{protocol}",
+        "/health/checks/metadata-store/initialized",
+        "/health/checks/metadata-store/initialized/with-data"
+    })
+    Object forward(
+            @RequestParam(defaultValue = "") String node, HttpServletRequest request, HttpServletResponse response) {
+        return check(node, response, ApiRequests.call(request));
     }
 
     @GetMapping("/healthchecks/node/{name}")
     Object nodeHealth(@PathVariable String name) {
-        return queries.get(ControlPath.of("healthchecks", "node", name), Map.class);
+        return queries.get(HealthOperations.NAMED_NODE.at(name));
     }
 
-    @GetMapping("/health/checks/{check:" + Api.HEALTH_CHECKS + "}")
+    @GetMapping("/health/checks/{check:" + HealthOperations.CHECKS + "}")
     Object health(
             @PathVariable String check, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        Map<Object, Object> json =
-                new LinkedHashMap<>(check(node, response, ControlPath.of("health", "checks", check)));
+        Map<Object, Object> json = new LinkedHashMap<>(check(node, response, HealthOperations.CHECK.at(check)));
         // An arbitrary node was checked, so name it. The operator may be about to stop a different one.
         if (check.startsWith("node-is-") && node.isEmpty() && localNode.isEmpty()) {
             json.put("node", response.getHeader(NODE_HEADER));
@@ -91,20 +93,15 @@ class HealthApi {
 
     private List<AuthBackendView> fetchBackends(String node, HttpServletResponse response) {
         if (node.isEmpty()) {
-            return List.of(
-                    queries.find(ControlPath.of("auth-backends"), AuthBackendView[].class)
-                            .orElseThrow(
-                                    () -> new ApiException(
-                                            503,
-                                            "unavailable",
-                                            "the node that responded runs an earlier release, which cannot check the others. Name a node with ?node=")));
+            return queries.find(AuthOperations.BACKENDS.at())
+                    .orElseThrow(
+                            () -> new ApiException(
+                                    503,
+                                    "unavailable",
+                                    "the node that responded runs an earlier release, which cannot check the others. Name a node with ?node="));
         }
         try {
-            return List.of(queries.getFrom(
-                    node,
-                    ControlPath.of("node", "auth-backends"),
-                    AuthBackendView[].class,
-                    name -> setNodeHeader(name, response)));
+            return queries.getFrom(node, LocalOperations.AUTH_BACKENDS.at(), name -> setNodeHeader(name, response));
         } catch (BrokerRefusedException e) {
             // Nodes of earlier releases lack this endpoint, and support no external authentication backends.
             if (e.status() == 404) {
@@ -126,26 +123,10 @@ class HealthApi {
         int adminPort = request.getLocalPort();
         if (Integer.parseInt(port) == adminPort) {
             // The admin outlives its node's broker, but RabbitMQ's HTTP listener does not.
-            check(node, response, ControlPath.of("health", "checks", "virtual-hosts"));
+            check(node, response, HealthOperations.VHOSTS.at());
             return Map.of("status", "ok", "port", adminPort);
         }
-        return check(node, response, ControlPath.of("health", "checks", "port-listener", port));
-    }
-
-    @GetMapping("/health/checks/protocol-listener/{protocol}")
-    Object protocolListener(
-            @PathVariable String protocol, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        return check(node, response, ControlPath.of("health", "checks", "protocol-listener", protocol));
-    }
-
-    @GetMapping("/health/checks/metadata-store/initialized")
-    Object metadataStore(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        return check(node, response, METADATA_STORE);
-    }
-
-    @GetMapping("/health/checks/metadata-store/initialized/with-data")
-    Object metadataStoreWithData(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        return check(node, response, METADATA_STORE.plus("with-data"));
+        return check(node, response, HealthOperations.PORT.at(port));
     }
 
     @GetMapping({
@@ -159,9 +140,8 @@ class HealthApi {
             @PathVariable(required = false) @Nullable String pattern,
             @RequestParam(defaultValue = "") String node,
             HttpServletResponse response) {
-        ControlPath path = ControlPath.of("health", "checks", "quorum-queues-without-elected-leaders")
-                .with("pattern", Objects.requireNonNullElse(pattern, ""));
-        return check(node, response, vhost == null ? path : path.with("vhost", vhost));
+        Call<?> call = HealthOperations.QUORUM_LEADERS.at().with("pattern", Objects.requireNonNullElse(pattern, ""));
+        return check(node, response, vhost == null ? call : call.with("vhost", vhost));
     }
 
     @GetMapping("/health/checks/certificate-expiration/{within}/{unit}")
@@ -176,16 +156,16 @@ class HealthApi {
         if (!Set.of("days", "weeks", "months", "years").contains(unit)) {
             throw ApiException.badRequest("Time unit not recognised. Use: days, weeks, months, years.");
         }
-        return check(node, response, ControlPath.of("health", "checks", "certificate-expiration", within, unit));
+        return check(node, response, HealthOperations.CERTIFICATES.at(within, unit));
     }
 
     /**
      * Runs a health check without failing over. A result from the wrong node could let a rolling restart stop the only
      * in-sync replica of a queue.
      */
-    private Map<?, ?> check(String requestedNode, HttpServletResponse response, ControlPath path) {
+    private Map<?, ?> check(String requestedNode, HttpServletResponse response, Call<?> call) {
         String node = requestedNode.isEmpty() ? localNode : requestedNode;
-        return queries.getFrom(node, path, Map.class, name -> setNodeHeader(name, response));
+        return (Map<?, ?>) queries.getFrom(node, call, name -> setNodeHeader(name, response));
     }
 
     /** Adds the field {@code status}, which scripts expect of every failed check, to the usual error. */

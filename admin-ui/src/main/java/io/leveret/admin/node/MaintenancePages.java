@@ -1,16 +1,16 @@
 package io.leveret.admin.node;
 
+import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.MaintenanceView;
-import io.leveret.model.view.NodeView;
 import java.util.List;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -27,18 +27,20 @@ class MaintenancePages {
     private static final String REDIRECT = "redirect:/maintenance";
 
     private final BrokerQueries queries;
+    private final BrokerCommands commands;
     private final NodeActions actions;
 
-    MaintenancePages(BrokerQueries queries, NodeActions actions) {
+    MaintenancePages(BrokerQueries queries, BrokerCommands commands, NodeActions actions) {
         this.queries = queries;
+        this.commands = commands;
         this.actions = actions;
     }
 
     /** Shows the page. If {@code drain} names a node, the page asks for confirmation to drain it. */
     @GetMapping("/maintenance")
     String page(@RequestParam(defaultValue = "") String drain, @ModelAttribute("frame") PageFrame frame, Model model) {
-        JsonNode statusByNode = queries.get(ControlPath.of("maintenance"), JsonNode.class);
-        List<MaintenanceRow> rows = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
+        JsonNode statusByNode = queries.get(NodeOperations.ALL_MAINTENANCE.at(), JsonNode.class);
+        List<MaintenanceRow> rows = queries.get(NodeOperations.LIST.at()).stream()
                 .map(node -> new MaintenanceRow(
                         node,
                         statusByNode.has(node.name())
@@ -64,7 +66,7 @@ class MaintenancePages {
     @PostMapping("/maintenance/drain")
     String drain(@RequestParam String node, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            actions.drain(node);
+            commands.apply(NodeOperations.DRAIN.at(node));
             return node + " is being drained. The table shows what is left on it.";
         });
         return REDIRECT;
@@ -73,7 +75,7 @@ class MaintenancePages {
     @PostMapping("/maintenance/revive")
     String revive(@RequestParam String node, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            actions.revive(node);
+            commands.apply(NodeOperations.REVIVE.at(node));
             return node + " accepts clients again, and takes back the queues that it led.";
         });
         return REDIRECT;
@@ -86,7 +88,7 @@ class MaintenancePages {
                 actions.resetStats();
                 return "The statistics of all nodes are reset.";
             }
-            actions.resetStats(node);
+            commands.apply(NodeOperations.RESET_STATS.at(node));
             return "The statistics of " + node + " are reset.";
         });
         return REDIRECT;

@@ -3,11 +3,11 @@ package io.leveret.admin.node;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.UnknownOutcomeException;
-import io.leveret.admin.security.PublicEndpoint;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.Operation.Call;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,25 +38,21 @@ class PublicHealthApi {
     }
 
     @GetMapping(path = "/health/checks/is-in-service", params = NO_NODE)
-    @PublicEndpoint
     ResponseEntity<Object> inService() {
         return run("is-in-service");
     }
 
     @GetMapping(path = "/health/checks/below-node-connection-limit", params = NO_NODE)
-    @PublicEndpoint
     ResponseEntity<Object> belowConnectionLimit() {
         return run("below-node-connection-limit");
     }
 
     @GetMapping(path = "/health/checks/ready-to-serve-clients", params = NO_NODE)
-    @PublicEndpoint
     ResponseEntity<Object> readyToServe() {
         return run("ready-to-serve-clients");
     }
 
     @GetMapping(path = "/health/checks/reached-target-cluster-size", params = NO_NODE)
-    @PublicEndpoint
     ResponseEntity<Object> reachedTargetSize() {
         return run("reached-target-cluster-size");
     }
@@ -67,12 +63,12 @@ class PublicHealthApi {
 
     /** Lets concurrent callers share one request to the node, so that they cannot exhaust its threads. */
     private final class CoalescedCheck {
-        private final ControlPath path;
+        private final Call<?> call;
         private final AtomicLong completed = new AtomicLong();
         private ResponseEntity<Object> latest = UNAVAILABLE;
 
         CoalescedCheck(String name) {
-            this.path = ControlPath.of("health", "checks", name);
+            this.call = HealthOperations.CHECK.at(name);
         }
 
         ResponseEntity<Object> run() {
@@ -88,12 +84,12 @@ class PublicHealthApi {
 
         private ResponseEntity<Object> fetch() {
             try {
-                return ResponseEntity.ok(queries.getFrom(localNode, path, Map.class, name -> {}));
+                return ResponseEntity.ok(queries.getFrom(localNode, call, name -> {}));
             } catch (BrokerRefusedException e) {
                 boolean isResult = e.status() == 503 && e.body().contains("\"status\":\"failed\"");
                 return isResult ? ResponseEntity.status(503).body(Json.parse(e.body())) : UNAVAILABLE;
             } catch (BrokerUnavailableException | UnknownOutcomeException e) {
-                LOG.debug("{} failed", path, e);
+                LOG.debug("{} failed", call, e);
                 return UNAVAILABLE;
             }
         }

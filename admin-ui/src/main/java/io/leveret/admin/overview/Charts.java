@@ -2,12 +2,13 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterClock;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.history.StatisticsSample.Sample;
 import io.leveret.admin.history.StatisticsSampler;
 import io.leveret.admin.web.chart.Chart;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.OverviewView;
@@ -106,11 +107,11 @@ class Charts {
 
     private List<Sample> fetchSamples(Duration span) {
         String step = Long.toString(Math.max(MIN_STEP_SECONDS, span.toSeconds() / STEPS));
-        ControlPath path = ControlPath.of("overview").allowCached();
+        Call<OverviewView> call = ClusterOperations.OVERVIEW.at().allowCached();
         for (Window.Figures group : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
-            path = path.with(group.age(), Long.toString(span.toSeconds())).with(group.interval(), step);
+            call = call.with(group.age(), Long.toString(span.toSeconds())).with(group.interval(), step);
         }
-        OverviewView overview = queries.get(path, OverviewView.class);
+        OverviewView overview = queries.get(call);
         Samples ready = overview.queueTotals().readyRate().samples();
         if (ready == null) {
             return List.of();

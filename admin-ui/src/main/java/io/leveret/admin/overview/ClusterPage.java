@@ -3,14 +3,10 @@ package io.leveret.admin.overview;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ClusterMutations;
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.page.AlarmBanners;
@@ -21,10 +17,15 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.WhatIf;
 import io.leveret.model.view.MetricHistoryView;
+import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
@@ -62,7 +63,7 @@ class ClusterPage {
     @GetMapping("/cluster")
     @RequiresTag(Tag.MONITORING)
     String cluster(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
-        List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
+        List<NodeView> nodes = queries.get(NodeOperations.LIST.at());
         List<QueueSafety> groups = frame.assessSafety(queueList.groups());
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
         model.addAttribute(
@@ -93,19 +94,19 @@ class ClusterPage {
         model.addAttribute("without", nodes);
         String zone = request.getParameter("zone");
         if (zone != null) {
-            addForecast("lose zone " + zone, ControlPath.of("what-if").with("lose-zone", zone), frame, model);
+            addForecast("lose zone " + zone, NodeOperations.WHAT_IF.at().with("lose-zone", zone), frame, model);
         } else if (scenario != null && nodes.isEmpty()) {
             model.addAttribute("noForecast", "Choose at least one node.");
         } else if (scenario != null) {
             String verb = scenario.equals("stop") ? "stop" : "lose";
-            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", nodes)), frame, model);
+            addForecast(verb, NodeOperations.WHAT_IF.at().with(verb, String.join(",", nodes)), frame, model);
         }
     }
 
-    private void addForecast(String scenario, ControlPath path, PageFrame frame, Model model) {
+    private void addForecast(String scenario, Call<WhatIf> call, PageFrame frame, Model model) {
         model.addAttribute("departure", scenario);
         try {
-            model.addAttribute("forecast", queries.get(path, WhatIf.class).naming(frame::shows));
+            model.addAttribute("forecast", queries.get(call).naming(frame::shows));
         } catch (BrokerRefusedException e) {
             model.addAttribute("noForecast", "No forecast: " + e.error().reason());
         }
@@ -158,15 +159,15 @@ class ClusterPage {
         if (!Confirmation.isConfirmed(fields)) {
             rebalanceConfirmation(frame.cluster(), leadersOnly).requireConfirmed(fields);
         }
-        commands.apply(ClusterMutations.rebalance(null, leadersOnly));
+        commands.apply(ClusterOperations.REBALANCE.at().withFlag("leaders-only", leadersOnly));
         flash.addFlashAttribute("done", "Rebalancing has started. This page shows where the replicas and leaders are.");
     }
 
     private Confirmation rebalanceConfirmation(ClusterState cluster, boolean leadersOnly) {
         // Nodes of release 1.0.0 have no plan endpoint, and rebalance only queue leaders.
-        RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, leadersOnly), RebalancePlan.class)
-                .orElseGet(() -> new RebalancePlan(
-                        List.of(), queries.list(ControlPath.of("rebalance", "queues"), QueueMoves.class), List.of()));
+        RebalancePlan plan = queries.find(ClusterOperations.PLAN.at().withFlag("leaders-only", leadersOnly))
+                .orElseGet(() ->
+                        new RebalancePlan(List.of(), queries.get(ClusterOperations.PLAN_LEADERS.at()), List.of()));
         String replicas = formatTotal(plan.replicas(), "replica");
         String leaders = formatTotal(plan.leaders(), "leader");
         List<String> consequences = new ArrayList<>();
@@ -202,7 +203,7 @@ class ClusterPage {
             flash.addFlashAttribute("refused", "A cluster needs a name.");
             return;
         }
-        commands.apply(ClusterMutations.rename(name));
+        commands.apply(ClusterOperations.SET_NAME.at().withBody(new NamedView(name)));
         flash.addFlashAttribute("done", "The name of the cluster is " + name + ".");
     }
 
@@ -216,14 +217,14 @@ class ClusterPage {
                         "Forget node",
                         "/cluster")
                 .requireConfirmed(fields);
-        commands.apply(Mutation.delete("node", "", node, ControlPath.of("nodes", node)));
+        commands.apply(NodeOperations.FORGET.at(node));
         flash.addFlashAttribute("done", "Node " + node + " is removed from the cluster.");
     }
 
     @GetMapping("/nodes/{name}")
     @RequiresTag(Tag.MONITORING)
     String node(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
-        NodeView node = queries.get(ControlPath.of("nodes", name), NodeView.class);
+        NodeView node = queries.get(NodeOperations.GET.at(name));
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
         model.addAttribute("dead", node.isRunning() ? List.of() : downNotices(name, frame));

@@ -1,52 +1,41 @@
 package io.leveret.admin.overview;
 
-import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ClusterMutations;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
-import io.leveret.admin.web.api.ApiResponses;
-import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.admin.web.text.Json;
-import io.leveret.model.view.NamedView;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.OverviewView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PutMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Serves /api/overview, /api/cluster-name and other cluster-wide endpoints. */
+/** Serves /api/overview and /api/extensions. */
 @Api
 class OverviewApi {
     /** Fields that require the monitoring tag. */
     private static final List<String> MONITORING_ONLY_FIELDS = List.of("node", "listeners", "contexts");
 
     private final BrokerQueries queries;
-    private final BrokerCommands commands;
     private final String localNode;
 
-    OverviewApi(BrokerQueries queries, BrokerCommands commands, @Value("${leveret.own-node:}") String localNode) {
+    OverviewApi(BrokerQueries queries, @Value("${leveret.own-node:}") String localNode) {
         this.localNode = localNode;
         this.queries = queries;
-        this.commands = commands;
     }
 
     @GetMapping("/overview")
     Object overview(HttpServletRequest request, SignedInUser user) {
-        ControlPath path = SampleWindows.of(request, ControlPath.of("overview"));
-        ObjectNode overview = (ObjectNode) Json.toTree(queries.get(path, OverviewView.class));
+        Call<OverviewView> call = SampleWindows.of(request, ClusterOperations.OVERVIEW.at());
+        ObjectNode overview = (ObjectNode) Json.toTree(queries.get(call));
         // Report the local node, because monitoring tools expect the node on the host that they queried.
         if (!localNode.isEmpty()) {
             overview.put("node", localNode);
@@ -72,18 +61,6 @@ class OverviewApi {
                 .put("description", "Leveret Management")
                 .put("path", request.getContextPath().isEmpty() ? "/" : request.getContextPath())
                 .put("port", String.valueOf(port));
-    }
-
-    @GetMapping("/cluster-name")
-    Object clusterName() {
-        return queries.get(ControlPath.of("cluster-name"), NamedView.class);
-    }
-
-    @PutMapping("/cluster-name")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> setClusterName(@RequestBody(required = false) byte @Nullable [] body) {
-        String name = JsonBody.of(body).require("name").text("name", "");
-        return ApiResponses.of(commands.apply(ClusterMutations.rename(name)));
     }
 
     /** Lists RabbitMQ's UI extensions. Clients expect this entry, which RabbitMQ has even without extra plugins. */

@@ -2,7 +2,6 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.history.History;
 import io.leveret.admin.safety.QueueSafety;
@@ -11,7 +10,8 @@ import io.leveret.admin.web.page.DiagnosisCache;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.view.BridgeSummary;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
@@ -67,7 +67,7 @@ class OverviewPage {
             @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
             Model model) {
-        OverviewView overview = queries.get(ControlPath.of("overview").allowCached(), OverviewView.class);
+        OverviewView overview = queries.get(ClusterOperations.OVERVIEW.at().allowCached());
         ClusterState cluster = frame.cluster();
         List<QueueSafety> queues = frame.assessSafety(queueList.groups());
         model.addAttribute("alarms", AlarmBanners.of(cluster));
@@ -88,9 +88,7 @@ class OverviewPage {
 
     /** Returns warnings about shovels, federation links and migrations. Nodes of earlier releases report none. */
     private List<BridgeNotice> bridgeNotices() {
-        return BridgeNotice.all(queries.find(ControlPath.of("bridges"), BridgeSummary[].class)
-                .map(List::of)
-                .orElse(List.of()));
+        return BridgeNotice.all(queries.find(BridgeOperations.SUMMARIES.at()).orElse(List.of()));
     }
 
     private static List<Total> totals(OverviewView overview, List<QueueSafety> queues) {

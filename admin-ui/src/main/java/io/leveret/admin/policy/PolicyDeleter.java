@@ -3,14 +3,15 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.history.PolicyVersion;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
@@ -34,8 +35,12 @@ final class PolicyDeleter {
 
     /** Identifies a policy. {@code page} is its URL prefix, and {@code kind} is "policy" or "operator policy". */
     record Target(String page, String kind, String vhost, String name) {
-        ControlPath path() {
-            return ControlPath.of(page, vhost, name);
+        PolicyOperations operations() {
+            return PolicyOperations.forPath(page);
+        }
+
+        <T> Call<T> call(Operation<T> operation) {
+            return operation.at(vhost, name);
         }
 
         String describe() {
@@ -44,15 +49,15 @@ final class PolicyDeleter {
     }
 
     void delete(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
-        PolicyView policy = queries.get(target.path(), PolicyView.class);
+        PolicyView policy = queries.get(target.call(target.operations().get));
         if (!Confirmation.isConfirmed(fields)) {
-            PolicyPreview effects = tryPreview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
+            PolicyPreview effects = tryPreview(() -> queries.get(target.call(target.operations().previewDeletion)));
             String consequence =
                     "Its settings end" + (effects == null ? "" : " for " + Formats.count(effects.applied(), "queue"))
                             + ": " + formatDefinition(policy) + ".";
             confirmation("Delete", target, consequence, effects, frame).requireConfirmed(fields);
         }
-        commands.apply(Mutation.delete(target.kind(), target.vhost(), target.name(), target.path()));
+        commands.apply(target.call(target.operations().delete));
         flashSuccess(target, "is deleted", flash);
         flash.addFlashAttribute(
                 "undo", new PolicyVersion(target.page(), target.vhost(), target.name(), Json.serialize(policy)));
@@ -67,9 +72,10 @@ final class PolicyDeleter {
         // Ignore the vhost in the submitted JSON, because permissions were checked only for the target vhost.
         version.put("vhost", target.vhost()).put("name", target.name());
         if (!Confirmation.isConfirmed(fields)) {
-            PolicyView existing = queries.find(target.path(), PolicyView.class).orElse(null);
+            PolicyView existing =
+                    queries.find(target.call(target.operations().get)).orElse(null);
             PolicyPreview effects = tryPreview(
-                    () -> queries.query(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
+                    () -> queries.get(target.operations().preview.at().withBody(version)));
             if (existing != null || (effects != null && PreviewPanel.isHarmful(effects))) {
                 String consequence = existing == null
                         ? "The policy would apply again."
@@ -77,7 +83,7 @@ final class PolicyDeleter {
                 confirmation("Restore", target, consequence, effects, frame).requireConfirmed(fields);
             }
         }
-        commands.apply(Mutation.put(target.kind(), target.vhost(), target.name(), target.path(), version));
+        commands.apply(target.call(target.operations().save).withBody(version));
         flashSuccess(target, "is as it was before", flash);
     }
 

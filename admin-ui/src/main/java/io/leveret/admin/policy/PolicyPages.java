@@ -3,17 +3,16 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.view.PolicyView;
@@ -77,7 +76,7 @@ class PolicyPages {
                 frame.vhost().isEmpty() ? "/" : frame.vhost(), path.equals(POLICIES) ? "all" : "queues");
         if (!edit.isEmpty()) {
             NoAccessException.requireVhostAccess(frame.user(), in);
-            form = PolicyForm.of(queries.get(ControlPath.of(path, in, edit), PolicyView.class));
+            form = PolicyForm.of(queries.get(PolicyOperations.forPath(path).get.at(in, edit)));
         }
         return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
     }
@@ -152,8 +151,10 @@ class PolicyPages {
             return page(new EditorState(path, form, preview), frame, request, model);
         }
         try {
-            ControlPath target = ControlPath.of(path, form.vhost(), form.name());
-            commands.apply(Mutation.put(kind(path), form.vhost(), form.name(), target, form.body()));
+            commands.apply(PolicyOperations.forPath(path)
+                    .save
+                    .at(form.vhost(), form.name())
+                    .withBody(form.body()));
         } catch (BrokerRefusedException e) {
             return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
         }
@@ -170,9 +171,10 @@ class PolicyPages {
 
     private String page(EditorState editor, PageFrame frame, HttpServletRequest request, Model model) {
         boolean isOperator = !editor.path().equals(POLICIES);
-        List<PolicyUsage> usage =
-                isOperator ? List.of() : queries.list(ControlPath.of(POLICIES, "usage"), PolicyUsage.class);
-        List<PolicyRow> rows = queries.list(ControlPath.of(editor.path()), PolicyView.class).stream()
+        List<PolicyUsage> usage = isOperator ? List.of() : queries.get(PolicyOperations.USAGE.at());
+        List<PolicyRow> rows = queries
+                .get(PolicyOperations.forPath(editor.path()).list.at())
+                .stream()
                 .filter(policy -> frame.shows(policy.vhost()))
                 .map(policy -> new PolicyRow(policy, usageOf(policy, usage), editor.path()))
                 .toList();
@@ -214,7 +216,7 @@ class PolicyPages {
         Map<String, Object> draft = new LinkedHashMap<>(form.body());
         draft.put("vhost", form.vhost());
         draft.put("name", form.name());
-        return queries.query(ControlPath.of(path, "preview"), draft, PolicyPreview.class);
+        return queries.get(PolicyOperations.forPath(path).preview.at().withBody(draft));
     }
 
     private static @Nullable PolicyUsage usageOf(PolicyView policy, List<PolicyUsage> usage) {

@@ -1,14 +1,13 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.view.DiagnosisList;
-import io.leveret.model.view.VhostView;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -36,7 +35,7 @@ class DiagnosisApi {
     @GetMapping("/diagnoses/{vhost}")
     DiagnosisList inVhost(@PathVariable String vhost, @RequestParam(required = false) @Nullable String limit) {
         // An empty list for a misspelt vhost would look healthy.
-        ApiException.orNotFound(queries.find(ControlPath.of("vhosts", vhost).withoutStats(), VhostView.class));
+        ApiException.orNotFound(queries.find(VhostOperations.GET.at(vhost).withoutStats()));
         return queueList.diagnoses(query(Set.of(vhost), limit));
     }
 

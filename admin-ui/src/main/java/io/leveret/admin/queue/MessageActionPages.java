@@ -10,6 +10,7 @@ import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
@@ -134,7 +135,7 @@ class MessageActionPages {
     }
 
     private @Nullable MoveView findDryRun(String vhost, String queue, String id) {
-        List<MoveView> moves = queries.list(QueueMutations.path(vhost, queue).plus("moves"), MoveView.class);
+        List<MoveView> moves = queries.get(MessageOperations.MOVES.at(vhost, queue));
         return moves.stream()
                 .filter(move -> move.id().equals(id)
                         && move.request().isDryRun()

@@ -1,17 +1,13 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.cluster.BrokerCommands;
-import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
-import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.DryRun;
 import io.leveret.admin.web.api.JsonBody;
-import io.leveret.admin.web.api.SupportsDryRun;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.MoveRequest;
-import io.leveret.model.view.MoveView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.HashMap;
@@ -21,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
-import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -31,13 +26,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 /** Serves the message browser and message moves, which are Leveret's extensions to /api/queues. */
 @Api
 class MessageApi {
-    private final BrokerQueries queries;
-    private final BrokerCommands commands;
     private final MessageBrowser browser;
 
-    MessageApi(BrokerQueries queries, BrokerCommands commands, MessageBrowser browser) {
-        this.queries = queries;
-        this.commands = commands;
+    MessageApi(MessageBrowser browser) {
         this.browser = browser;
     }
 
@@ -77,13 +68,12 @@ class MessageApi {
     }
 
     @PostMapping("/queues/{vhost}/{name}/moves")
-    @SupportsDryRun
     ResponseEntity<Object> move(
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body,
             HttpServletRequest http) {
-        JsonBody fields = JsonBody.of(body).require("action");
+        JsonBody fields = JsonBody.of(body).requireFieldsOf(MessageOperations.MOVE);
         MoveRequest request = parse(() -> toMoveRequest(fields, DryRun.isRequested(http)));
         return ResponseEntity.status(HttpStatus.CREATED)
                 .contentType(MediaType.APPLICATION_JSON)
@@ -108,15 +98,5 @@ class MessageApi {
         } catch (IllegalArgumentException e) {
             throw ApiException.badRequest(String.valueOf(e.getMessage()));
         }
-    }
-
-    @GetMapping("/queues/{vhost}/{name}/moves")
-    Object moves(@PathVariable String vhost, @PathVariable String name) {
-        return queries.list(QueueMutations.path(vhost, name).plus("moves"), MoveView.class);
-    }
-
-    @DeleteMapping("/queues/{vhost}/{name}/moves")
-    ResponseEntity<Object> cancel(@PathVariable String vhost, @PathVariable String name) {
-        return ApiResponses.of(commands.apply(QueueMutations.cancelMove(vhost, name)));
     }
 }

@@ -4,9 +4,9 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.UnknownOutcomeException;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.MoveRequest;
@@ -49,14 +49,14 @@ class MessageBrowser {
     }
 
     MessagePage browse(String vhost, String queue, MessageQuery query) {
-        ControlPath path = QueueMutations.path(vhost, queue).plus("browse");
-        return requireSupport(() -> queries.query(path, query, MessagePage.class));
+        Call<MessagePage> call = MessageOperations.BROWSE.at(vhost, queue);
+        return requireSupport(() -> queries.get(call.withBody(query)));
     }
 
     BrowsedMessage get(String vhost, String queue, String id, int truncate) {
-        ControlPath path =
-                QueueMutations.path(vhost, queue).plus("messages", id).with("truncate", String.valueOf(truncate));
-        return requireSupport(() -> queries.get(path, BrowsedMessage.class));
+        Call<BrowsedMessage> call =
+                MessageOperations.GET.at(vhost, queue, id).with("truncate", String.valueOf(truncate));
+        return requireSupport(() -> queries.get(call));
     }
 
     /**
@@ -68,8 +68,8 @@ class MessageBrowser {
             throw refusal(429, "too_many_requests", MAX_DOWNLOADS + " downloads are in progress. Try again later");
         }
         try {
-            ControlPath path = QueueMutations.path(vhost, queue).plus("messages", id, "body");
-            BodyPart first = requireSupport(() -> readPart(path, 0));
+            Call<?> call = MessageOperations.BODY.at(vhost, queue, id);
+            BodyPart first = requireSupport(() -> readPart(call, 0));
             response.setContentType(MediaType.APPLICATION_OCTET_STREAM_VALUE);
             response.setContentLengthLong(first.size());
             response.setHeader(
@@ -80,25 +80,25 @@ class MessageBrowser {
             response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store");
             // Only a closed connection shows the client that a short response has ended.
             response.setHeader(HttpHeaders.CONNECTION, "close");
-            writeBody(path, first, response);
+            writeBody(call, first, response);
         } finally {
             downloads.release();
         }
     }
 
-    private void writeBody(ControlPath path, BodyPart first, HttpServletResponse response) {
+    private void writeBody(Call<?> call, BodyPart first, HttpServletResponse response) {
         try {
             long offset = writePart(first, response);
             while (offset < first.size()) {
-                offset += writePart(readPart(path, offset), response);
+                offset += writePart(readPart(call, offset), response);
             }
         } catch (IOException | BrokerRefusedException | BrokerUnavailableException | UnknownOutcomeException e) {
             // The status has been sent, and an error text would become part of the file.
         }
     }
 
-    private BodyPart readPart(ControlPath path, long offset) {
-        return queries.get(path.with("offset", String.valueOf(offset)), BodyPart.class);
+    private BodyPart readPart(Call<?> call, long offset) {
+        return queries.get(call.with("offset", String.valueOf(offset)), BodyPart.class);
     }
 
     private static int writePart(BodyPart part, HttpServletResponse response) throws IOException {
@@ -109,9 +109,9 @@ class MessageBrowser {
 
     /** Starts a move. A dry run changes nothing, and is therefore not recorded in the history. */
     MoveView startMove(String vhost, String queue, MoveRequest request) {
-        Mutation move = QueueMutations.move(vhost, queue, request);
+        Call<MoveView> move = MessageOperations.move(vhost, queue, request);
         return requireSupport(() -> request.isDryRun()
-                ? queries.query(move.path(), request, MoveView.class)
+                ? queries.get(move)
                 : JSON.readValue(commands.apply(move).body(), MoveView.class));
     }
 

@@ -2,13 +2,13 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.SyncRequest;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -31,14 +31,11 @@ class MirrorSyncPage {
             @RequestParam(defaultValue = "") String policy,
             @RequestParam(defaultValue = "") String from,
             RedirectAttributes flash) {
-        Mutation mutation = Mutation.action(
-                "synchronise",
-                new Mutation.Subject("queues", "", "all waiting", null),
-                "POST",
-                ControlPath.of("mirror-sync"),
-                new SyncRequest(vhost.isEmpty() ? null : vhost, policy.isEmpty() ? null : policy));
+        Call<?> sync = ClusterOperations.SYNC_MIRRORS
+                .at()
+                .withBody(new SyncRequest(vhost.isEmpty() ? null : vhost, policy.isEmpty() ? null : policy));
         try {
-            flashResult(Json.fromTree(Json.parse(commands.apply(mutation).body()), SyncRequest.Result.class), flash);
+            flashResult(Json.fromTree(Json.parse(commands.apply(sync).body()), SyncRequest.Result.class), flash);
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());
         }

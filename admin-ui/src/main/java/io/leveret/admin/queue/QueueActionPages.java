@@ -3,9 +3,7 @@ package io.leveret.admin.queue;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.page.NoAccessException;
@@ -14,12 +12,14 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.Tag;
+import io.leveret.model.control.LeaderRequest;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MoveView;
 import io.leveret.model.view.QueueFigures;
-import io.leveret.model.view.QueueView;
-import io.leveret.model.view.TailedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +52,9 @@ class QueueActionPages {
             @RequestParam(defaultValue = "") String started,
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        ControlPath path = preparePage(in, name, frame, model);
-        QueueFigures stats = queries.get(path, QueueView.class).figures();
-        List<MoveView> moves = queries.list(path.plus("moves"), MoveView.class);
+        preparePage(in, name, frame, model);
+        QueueFigures stats = queries.get(QueueOperations.GET.at(in, name)).figures();
+        List<MoveView> moves = queries.get(MessageOperations.MOVES.at(in, name));
         model.addAttribute("ready", Formats.number(stats == null ? null : stats.ready()));
         model.addAttribute(
                 "moves",
@@ -135,7 +135,7 @@ class QueueActionPages {
             RedirectAttributes flash) {
         NoAccessException.requireVhostAccess(frame.user(), in);
         FormAction.run(flash, () -> {
-            commands.apply(QueueMutations.cancelMove(in, name));
+            commands.apply(MessageOperations.CANCEL_MOVE.at(in, name));
             return "The move is cancelled. Messages that have left the queue do not come back.";
         });
         return "redirect:" + Paths.moves(in, name);
@@ -145,8 +145,8 @@ class QueueActionPages {
     String tail(
             @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         List<TailRow> rows = new ArrayList<>();
-        queries.list(preparePage(in, name, frame, model).plus("tail"), TailedMessage.class)
-                .forEach(message -> rows.add(0, new TailRow(message)));
+        preparePage(in, name, frame, model);
+        queries.get(MessageOperations.TAIL.at(in, name)).forEach(message -> rows.add(0, new TailRow(message)));
         model.addAttribute("rows", rows);
         return "queue/tail";
     }
@@ -156,18 +156,17 @@ class QueueActionPages {
     String moveLeader(
             @RequestParam String in, @RequestParam String name, @RequestParam String node, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            commands.apply(QueueMutations.moveLeader(in, name, node));
+            commands.apply(QueueOperations.MOVE_LEADER.at(in, name).withBody(new LeaderRequest(node)));
             return node + " leads the queue now.";
         });
         return "redirect:" + Paths.queue(in, name);
     }
 
-    static ControlPath preparePage(String vhost, String name, PageFrame frame, Model model) {
+    static void preparePage(String vhost, String name, PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
         model.addAttribute("vhost", vhost)
                 .addAttribute("name", name)
                 .addAttribute("queueLink", Paths.queue(vhost, name))
                 .addAttribute("isInternal", QueueKind.of(name).isInternal());
-        return QueueMutations.path(vhost, name);
     }
 }

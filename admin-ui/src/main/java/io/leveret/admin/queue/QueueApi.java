@@ -2,11 +2,8 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
-import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
@@ -15,12 +12,14 @@ import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
-import io.leveret.model.view.BindingView;
 import io.leveret.model.view.QueueView;
-import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -28,13 +27,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
-import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.JsonNode;
 
 /** Serves /api/queues. */
@@ -57,27 +54,26 @@ class QueueApi {
 
     @GetMapping("/queues")
     Object queues(HttpServletRequest request, SignedInUser user) {
-        return list(ControlPath.of("queues"), user::maySee, request);
+        return list(QueueOperations.LIST.at(), user::maySee, request);
     }
 
     /** Serves /api/queues/detailed, an alias of /api/queues, unless there is a vhost named "detailed". */
     @GetMapping("/queues/" + DETAILED)
     Object detailed(HttpServletRequest request, SignedInUser user) {
         boolean isVhost = user.maySee(DETAILED)
-                && queries.find(ControlPath.of("vhosts", DETAILED).withoutStats(), VhostView.class)
-                        .isPresent();
+                && queries.find(VhostOperations.GET.at(DETAILED).withoutStats()).isPresent();
         return isVhost ? queues(DETAILED, request) : queues(request, user);
     }
 
     @GetMapping("/queues/{vhost}")
     Object queues(@PathVariable String vhost, HttpServletRequest request) {
-        return list(ControlPath.of("queues", vhost), vhost::equals, request);
+        return list(QueueOperations.LIST_IN_VHOST.at(vhost), vhost::equals, request);
     }
 
     @GetMapping("/queues/{vhost}/{name}")
     Object queue(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        JsonNode queue = ApiException.orNotFound(queries.find(
-                SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), JsonNode.class));
+        JsonNode queue = queries.get(
+                SampleWindows.of(request, withStats(request, QueueOperations.GET.at(vhost, name))), JsonNode.class);
         return ListQuery.selectColumns(
                 request,
                 QueueWithoutStatistics.isRequested(request) ? QueueWithoutStatistics.of(queue, request) : queue);
@@ -99,28 +95,8 @@ class QueueApi {
                 queue.bool("auto_delete", false),
                 queue.object("arguments"),
                 node.isEmpty() ? null : node);
-        return ApiResponses.of(commands.apply(QueueMutations.declare(vhost, name, declaration)));
-    }
-
-    @DeleteMapping("/queues/{vhost}/{name}")
-    ResponseEntity<Object> delete(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestParam(name = "if-unused", defaultValue = "false") String ifUnused,
-            @RequestParam(name = "if-empty", defaultValue = "false") String ifEmpty) {
         return ApiResponses.of(
-                commands.apply(QueueMutations.delete(vhost, name, "true".equals(ifUnused), "true".equals(ifEmpty))));
-    }
-
-    @GetMapping("/queues/{vhost}/{name}/bindings")
-    Object bindings(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        return ListQuery.of(request)
-                .apply(queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
-    }
-
-    @DeleteMapping("/queues/{vhost}/{name}/contents")
-    ResponseEntity<Object> purge(@PathVariable String vhost, @PathVariable String name) {
-        return ApiResponses.of(commands.apply(QueueMutations.purge(vhost, name)));
+                commands.apply(QueueOperations.DECLARE.at(vhost, name).withBody(declaration)));
     }
 
     @PostMapping("/queues/{vhost}/{name}/get")
@@ -128,7 +104,7 @@ class QueueApi {
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody fields = JsonBody.of(body).require("count", "ackmode", "encoding");
+        JsonBody fields = JsonBody.of(body).requireFieldsOf(MessageOperations.FETCH);
         String ackMode = fields.text("ackmode", "");
         String encoding = fields.text("encoding", "");
         if (!ACK_MODES.contains(ackMode)) {
@@ -144,39 +120,41 @@ class QueueApi {
                 ackMode,
                 encoding,
                 fields.has("truncate") ? Integer.valueOf(fields.integer("truncate", 0)) : null);
-        return ApiResponses.of(commands.apply(QueueMutations.fetch(vhost, name, request)));
+        return ApiResponses.of(
+                commands.apply(MessageOperations.FETCH.at(vhost, name).withBody(request)));
     }
 
     @PostMapping("/queues/{vhost}/{name}/actions")
-    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> runAction(
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
-        String action = JsonBody.of(body).require("action").text("action", "");
+        String action =
+                JsonBody.of(body).requireFieldsOf(QueueOperations.ACTION).text("action", "");
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ApiException.badRequest(List.of("unknown", action));
         }
-        return ApiResponses.of(commands.apply(QueueMutations.syncAction(vhost, name, action)));
+        return ApiResponses.of(
+                commands.apply(QueueOperations.ACTION.at(vhost, name).withBody(new QueueAction(action))));
     }
 
-    private static ControlPath listPath(HttpServletRequest request, ControlPath path) {
+    private static <T> Call<T> withStats(HttpServletRequest request, Call<T> call) {
         boolean omitStats =
                 QueueWithoutStatistics.isRequested(request) && !QueueWithoutStatistics.includesTotals(request);
-        return omitStats ? path.withoutStats() : path;
+        return omitStats ? call.withoutStats() : call;
     }
 
-    private Object list(ControlPath basePath, Predicate<String> vhostFilter, HttpServletRequest request) {
+    private Object list(Call<List<QueueView>> base, Predicate<String> vhostFilter, HttpServletRequest request) {
         ListQuery query = ListQuery.of(request);
         boolean isInternal = "true".equals(request.getParameter("internal"));
-        ControlPath path = isInternal ? basePath.with("internal", "true") : basePath;
+        Call<List<QueueView>> call = base.withFlag("internal", isInternal);
         List<QueueList.Key> keys = query.isPageByNames() && !isInternal && !SampleWindows.isRequested(request)
                 ? keys(vhostFilter)
                 : List.of();
         if (!keys.isEmpty()) {
             return query.pageByNames(keys, page -> toResponse(queueList.rows(page), request));
         }
-        List<QueueView> queues = queries.list(SampleWindows.of(request, listPath(request, path)), QueueView.class);
+        List<QueueView> queues = queries.get(SampleWindows.of(request, withStats(request, call)));
         return query.apply(toResponse(VhostFilter.filter(queues, QueueView::vhost, vhostFilter), request));
     }
 

@@ -1,15 +1,12 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.CommandResponse;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.chart.QueueChartHistory;
 import io.leveret.admin.web.form.FormMessage;
@@ -25,6 +22,12 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.MessageFilter;
@@ -34,7 +37,6 @@ import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueType;
-import io.leveret.model.view.BindingView;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueFigures;
@@ -136,7 +138,8 @@ class QueuePage {
     }
 
     private String page(String vhost, String name, PageFrame frame, HttpServletRequest request, Model model) {
-        QueueView queue = queries.get(QueueActionPages.preparePage(vhost, name, frame, model), QueueView.class);
+        QueueActionPages.preparePage(vhost, name, frame, model);
+        QueueView queue = queries.get(QueueOperations.GET.at(vhost, name));
         // Refreshes do not replace the messages, so they need not read them from disk.
         if (!FragmentInterceptor.isFromScript(request)) {
             addOldestMessages(queue, model);
@@ -155,8 +158,7 @@ class QueuePage {
                         queue,
                         findPolicy("policies", vhost, queue.policy()),
                         findPolicy("operator-policies", vhost, queue.operatorPolicy())));
-        model.addAttribute(
-                "bindings", queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
+        model.addAttribute("bindings", queries.get(QueueOperations.BINDINGS.at(vhost, name)));
         model.addAttribute("consumers", ConsumerRow.of(queue.consumerDetails()));
         model.addAttribute("past", ObjectCharts.ofQueue(queries, frame, queue, chartHistory));
         return "queue/page";
@@ -187,20 +189,21 @@ class QueuePage {
     private @Nullable PolicyView findPolicy(String path, String vhost, @Nullable String name) {
         return name == null
                 ? null
-                : queries.find(ControlPath.of(path, vhost, name), PolicyView.class)
+                : queries.find(PolicyOperations.forPath(path).get.at(vhost, name))
                         .orElse(null);
     }
 
     private void synchronise(String vhost, String name, String action, PageFrame frame, RedirectAttributes flash) {
         NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
-        commands.apply(QueueMutations.syncAction(vhost, name, action));
+        commands.apply(QueueOperations.ACTION.at(vhost, name).withBody(new QueueAction(action)));
         flash.addFlashAttribute(
                 "done",
                 action.equals(QueueAction.SYNC) ? "Synchronisation has started." : "Synchronisation is cancelled.");
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
-        CommandResponse response = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
+        CommandResponse response = commands.apply(
+                ExchangeOperations.PUBLISH.at(vhost, Formats.DEFAULT_EXCHANGE).withBody(FormMessage.of(fields, name)));
         JsonNode outcome = Json.parse(response.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");
@@ -222,10 +225,10 @@ class QueuePage {
         if (!mode.endsWith("_requeue_true")) {
             removalConfirmation(vhost, name, mode, limit).requireConfirmed(fields);
         } else {
-            confirmIfCounted(
-                    queries.get(QueueMutations.path(vhost, name).withoutStats(), QueueView.class), limit, fields);
+            confirmIfCounted(queries.get(QueueOperations.GET.at(vhost, name).withoutStats()), limit, fields);
         }
-        CommandResponse response = commands.apply(QueueMutations.fetch(vhost, name, request));
+        CommandResponse response =
+                commands.apply(MessageOperations.FETCH.at(vhost, name).withBody(request));
         List<FetchedRow> messages = FetchedRow.parseAll(response.body());
         flash.addFlashAttribute("messages", messages);
     }
@@ -274,14 +277,14 @@ class QueuePage {
         String source = fields.getOrDefault("source", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(vhost, source, "q", name, declaration));
+        commands.apply(BindingOperations.BIND.at(vhost, source, "q", name).withBody(declaration));
         flash.addFlashAttribute("done", "Bound to " + source + ".");
     }
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
         Confirmation.forUnbind(source, name, Paths.queue(vhost, name)).requireConfirmed(fields);
-        commands.apply(BindingMutations.unbind(vhost, source, "q", name, fields.getOrDefault("key", "~")));
+        commands.apply(BindingOperations.UNBIND.at(vhost, source, "q", name, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
     }
 
@@ -289,7 +292,7 @@ class QueuePage {
         if (!checkConfirmation(name, fields, flash)) {
             return;
         }
-        commands.apply(QueueMutations.purge(vhost, name));
+        commands.apply(QueueOperations.PURGE.at(vhost, name));
         flash.addFlashAttribute("done", "The ready messages are deleted. Unacked messages stay.");
     }
 
@@ -297,7 +300,7 @@ class QueuePage {
         if (!checkConfirmation(name, fields, flash)) {
             return "redirect:" + Paths.queue(vhost, name);
         }
-        commands.apply(QueueMutations.delete(vhost, name, false, false));
+        commands.apply(QueueOperations.DELETE.at(vhost, name));
         flash.addFlashAttribute("done", "Queue " + Formats.qualified(name, vhost) + " is deleted.");
         flash.addFlashAttribute("doneLink", Paths.history("queue", vhost, name));
         return "redirect:/queues";

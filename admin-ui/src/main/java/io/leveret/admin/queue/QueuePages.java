@@ -16,6 +16,7 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueValues;
@@ -136,7 +137,7 @@ class QueuePages {
                     "true".equals(fields.get("autoDelete")),
                     QueueHints.EDITOR.parse(form),
                     node.isEmpty() ? null : node);
-            boolean isNew = commands.apply(QueueMutations.declare(in, name, declaration))
+            boolean isNew = commands.apply(QueueOperations.DECLARE.at(in, name).withBody(declaration))
                     .isCreated();
             flash.addFlashAttribute(
                     "done", isNew ? "Queue " + name + " is declared." : "Queue " + name + " already exists.");

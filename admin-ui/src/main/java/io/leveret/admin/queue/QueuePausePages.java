@@ -2,12 +2,13 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.PauseRequest;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -33,7 +34,7 @@ class QueuePausePages {
         NoAccessException.requireVhostAccess(frame.user(), in);
         if (seconds.matches("[0-9]{0,9}")) {
             PauseRequest request = new PauseRequest(null, seconds.isEmpty() ? null : Integer.valueOf(seconds));
-            apply(QueueMutations.pause(in, name, request), flash);
+            apply(QueueOperations.PAUSE.at(in, name).withBody(request), flash);
         } else {
             flash.addFlashAttribute("refused", "The duration must be a whole number of seconds.");
         }
@@ -47,15 +48,15 @@ class QueuePausePages {
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.requireVhostAccess(frame.user(), in);
-        if (apply(QueueMutations.resume(in, name), flash)) {
+        if (apply(QueueOperations.RESUME.at(in, name), flash)) {
             flash.addFlashAttribute("done", "Deliveries have resumed.");
         }
         return "redirect:" + Paths.queue(in, name);
     }
 
-    private boolean apply(Mutation mutation, RedirectAttributes flash) {
+    private boolean apply(Call<?> change, RedirectAttributes flash) {
         try {
-            commands.apply(mutation);
+            commands.apply(change);
             return true;
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute(

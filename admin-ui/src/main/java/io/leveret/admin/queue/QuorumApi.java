@@ -3,6 +3,7 @@ package io.leveret.admin.queue;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
@@ -26,7 +27,7 @@ class QuorumApi {
     @GetMapping("/queues/quorum/{vhost}/{name}/status")
     ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
         QueueView queue = ApiException.orNotFound(
-                queries.find(QueueMutations.path(vhost, name).withoutStats(), QueueView.class));
+                queries.find(QueueOperations.GET.at(vhost, name).withoutStats()));
         ReplicationView replication = queue.replication();
         if (replication == null || !QueueType.of(queue.type()).replicatesByMajority()) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));

@@ -8,6 +8,7 @@ import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.sso.OidcClient;
 import io.leveret.admin.sso.ProviderException;
 import io.leveret.admin.sso.Tokens;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;

@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.LoginKind;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import java.util.List;

@@ -1,14 +1,12 @@
 package io.leveret.admin.security;
 
+import io.leveret.model.api.Tag;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/**
- * The tag that an endpoint or page requires; management by default. The HTTP API also requires access to the vhost
- * named in the path.
- */
+/** The tag that a page requires; management by default. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface RequiresTag {

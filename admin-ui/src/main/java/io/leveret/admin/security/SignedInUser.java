@@ -1,7 +1,8 @@
 package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
+import io.leveret.model.api.Tag;
+import io.leveret.model.api.UserOperations;
 import io.leveret.model.control.AuthenticatedUser;
 import java.io.Serializable;
 import java.util.List;
@@ -31,8 +32,7 @@ public record SignedInUser(
         boolean hasNameClash = external != null
                 && !external.backend().contains(INTERNAL)
                 && !Tag.ADMINISTRATOR.isGrantedBy(user.tags())
-                && queries.find(ControlPath.of("users", user.name()), Object.class)
-                        .isPresent();
+                && queries.find(UserOperations.GET.at(user.name())).isPresent();
         return new SignedInUser(
                 user.name(),
                 List.copyOf(user.tags()),

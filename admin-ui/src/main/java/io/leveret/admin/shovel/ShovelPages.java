@@ -3,18 +3,16 @@ package io.leveret.admin.shovel;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.ParameterOperations;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.Value;
-import io.leveret.model.view.ParameterView;
-import io.leveret.model.view.ShovelView;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,7 @@ class ShovelPages {
                 "form", edit == null ? ShovelForm.NEW : new ShovelForm(vhost, edit, fetchDefinition(vhost, edit)));
         model.addAttribute(
                 "rows",
-                queries.list(ControlPath.of("shovels"), ShovelView.class).stream()
+                queries.get(BridgeOperations.SHOVELS.at()).stream()
                         .filter(shovel -> frame.shows(shovel.vhost()))
                         .map(shovel -> new ShovelRow(shovel, frame.cluster()))
                         .toList());
@@ -78,11 +76,11 @@ class ShovelPages {
                                     "Delete shovel",
                                     "/shovels")
                             .requireConfirmed(fields);
-                    commands.apply(ShovelMutations.delete(vhost, name));
+                    commands.apply(ParameterOperations.CLEAR.at("shovel", vhost, name));
                     flashSuccess(flash, name, "is deleted");
                 }
                 case "restart" -> {
-                    commands.apply(ShovelMutations.restart(vhost, name));
+                    commands.apply(BridgeOperations.RESTART_SHOVEL.at(vhost, name));
                     flashSuccess(flash, name, "is restarting");
                 }
                 case "pause" -> {
@@ -124,8 +122,8 @@ class ShovelPages {
     }
 
     private Map<String, Object> fetchDefinition(String vhost, String name) {
-        Object value = queries.get(ShovelMutations.path(vhost, name), ParameterView.class)
-                .value();
+        Object value =
+                queries.get(ParameterOperations.GET.at("shovel", vhost, name)).value();
         Map<String, Object> definition = new LinkedHashMap<>();
         if (value instanceof Map<?, ?> stored) {
             stored.forEach((key, element) -> definition.put(String.valueOf(key), element));
@@ -143,6 +141,6 @@ class ShovelPages {
     }
 
     private void put(String vhost, String name, Map<String, Object> definition) {
-        commands.apply(Mutation.put("shovel", vhost, name, ShovelMutations.path(vhost, name), new Value(definition)));
+        commands.apply(ParameterOperations.SET.at("shovel", vhost, name).withBody(new Value(definition)));
     }
 }

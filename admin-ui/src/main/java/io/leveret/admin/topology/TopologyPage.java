@@ -1,12 +1,13 @@
 package io.leveret.admin.topology;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.Topology;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -30,16 +31,16 @@ class TopologyPage {
         String name = query.getOrDefault("name", "");
         String kind = query.containsKey("queue") ? "queue" : "exchange";
         String selected = query.get(kind);
-        ControlPath path = ControlPath.of("topology", vhost).with("page", query.getOrDefault("page", "1"));
+        Call<Topology> call = ExchangeOperations.TOPOLOGY.at(vhost).with("page", query.getOrDefault("page", "1"));
         if (selected != null) {
-            path = path.with(kind, selected);
+            call = call.with(kind, selected);
         } else if (!name.isEmpty()) {
-            path = path.with("name", name);
+            call = call.with("name", name);
         }
         model.addAttribute("vhost", vhost);
         model.addAttribute("name", name);
         model.addAttribute("around", selected == null ? null : kind + " “" + Formats.exchange(selected) + "”");
-        queries.find(path, Topology.class).ifPresent(topology -> {
+        queries.find(call).ifPresent(topology -> {
             model.addAttribute("picture", new TopologyDiagram(vhost, topology, selected != null));
             model.addAttribute(
                     "list",

@@ -2,28 +2,21 @@ package io.leveret.admin.user;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.LimitMutations;
-import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiAccessInterceptor;
 import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
+import io.leveret.admin.web.api.BodyConverter;
 import io.leveret.admin.web.api.JsonBody;
-import io.leveret.admin.web.api.ListQuery;
 import io.leveret.model.SaltedHash;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PermissionOperations;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.UserDeclaration;
-import io.leveret.model.control.Value;
-import io.leveret.model.view.PermissionView;
-import io.leveret.model.view.TopicPermissionView;
-import io.leveret.model.view.UserLimitsView;
-import io.leveret.model.view.UserView;
-import io.leveret.model.view.VhostView;
 import io.leveret.model.view.WhoamiView;
-import jakarta.servlet.http.HttpServletRequest;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +25,6 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
@@ -55,45 +47,16 @@ class UserApi {
     }
 
     @GetMapping("/auth/hash_password/{password}")
-    @RequiresTag(Tag.ADMINISTRATOR)
     Object hash(@PathVariable String password) {
         return Map.of("ok", SaltedHash.of(password, RANDOM));
     }
 
-    @GetMapping("/users")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object users(HttpServletRequest request) {
-        return ListQuery.of(request).apply(queries.list(ControlPath.of("users"), UserView.class));
-    }
-
-    @GetMapping("/users/without-permissions")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object usersWithoutPermissions(HttpServletRequest request) {
-        return ListQuery.of(request)
-                .apply(queries.list(ControlPath.of("users", "without-permissions"), UserView.class));
-    }
-
-    @PostMapping("/users/bulk-delete")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> deleteAll(@RequestBody(required = false) byte @Nullable [] body) {
-        List<String> users = JsonBody.of(body).require("users").stringList("users");
-        return ApiResponses.of(commands.apply(Mutation.action(
-                "delete",
-                new Mutation.Subject("user", "", String.join(", ", users), null),
-                "POST",
-                ControlPath.of("users", "bulk-delete"),
-                Map.of("users", users))));
-    }
-
-    @GetMapping("/users/{name}")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object user(@PathVariable String name, HttpServletRequest request) {
-        return ListQuery.selectColumns(
-                request, ApiException.orNotFound(queries.find(UserMutations.path(name), UserView.class)));
+    @DeleteMapping("/auth/attempts/{node}/source")
+    ResponseEntity<Object> resetLoginAttempts(@PathVariable String node) {
+        return ApiResponses.of(commands.apply(AuthOperations.RESET_ATTEMPTS.at(node)));
     }
 
     @PutMapping("/users/{name}")
-    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> save(@PathVariable String name, @RequestBody(required = false) byte @Nullable [] body) {
         JsonBody user = JsonBody.of(body);
         if (!user.has("tags") && !user.has("administrator")) {
@@ -118,43 +81,22 @@ class UserApi {
                         ? user.stringList("tags")
                         : List.of("administrator"));
         JsonBody permissions = user.nested("permissions");
-        List<Mutation> grants = permissions.fields().keySet().stream()
-                .map(vhost -> UserMutations.setPermission(requireVhost(vhost), name, permissions.nested(vhost)))
+        List<Call<Void>> grants = permissions.fields().keySet().stream()
+                .map(vhost -> PermissionOperations.SET
+                        .at(requireVhost(vhost), name)
+                        .withBody(BodyConverter.convert(permissions.nested(vhost), PermissionOperations.SET)))
                 .toList();
-        ResponseEntity<Object> response = ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
+        ResponseEntity<Object> response =
+                ApiResponses.of(commands.apply(UserOperations.SAVE.at(name).withBody(declaration)));
         grants.forEach(commands::apply);
         return response;
     }
 
     private String requireVhost(String vhost) {
-        if (queries.find(ControlPath.of("vhosts", vhost), VhostView.class).isEmpty()) {
+        if (queries.find(VhostOperations.GET.at(vhost)).isEmpty()) {
             throw ApiException.badRequest(List.of("no_such_vhost", vhost));
         }
         return vhost;
-    }
-
-    @DeleteMapping("/users/{name}")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> delete(@PathVariable String name) {
-        return ApiResponses.of(commands.apply(UserMutations.delete(name)));
-    }
-
-    @GetMapping("/users/{name}/permissions")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object permissions(@PathVariable String name) {
-        return queries.list(UserMutations.path(name).plus("permissions"), PermissionView.class);
-    }
-
-    @GetMapping("/users/{name}/topic-permissions")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object topicPermissions(@PathVariable String name) {
-        return queries.list(UserMutations.path(name).plus("topic-permissions"), TopicPermissionView.class);
-    }
-
-    @GetMapping("/user-limits")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    Object limits() {
-        return queries.list(ControlPath.of("user-limits"), UserLimitsView.class);
     }
 
     @GetMapping("/user-limits/{name}")
@@ -162,22 +104,6 @@ class UserApi {
         if (!user.isAdministrator() && !user.owns(name)) {
             throw ApiAccessInterceptor.denied("Not administrator user");
         }
-        return queries.list(ControlPath.of("user-limits", name), UserLimitsView.class);
-    }
-
-    @PutMapping("/user-limits/{name}/{limit}")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> setLimit(
-            @PathVariable String name,
-            @PathVariable String limit,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return ApiResponses.of(commands.apply(LimitMutations.setUserLimit(name, limit, value)));
-    }
-
-    @DeleteMapping("/user-limits/{name}/{limit}")
-    @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> clearLimit(@PathVariable String name, @PathVariable String limit) {
-        return ApiResponses.of(commands.apply(LimitMutations.clearUserLimit(name, limit)));
+        return queries.get(UserOperations.LIMITS.at(name));
     }
 }

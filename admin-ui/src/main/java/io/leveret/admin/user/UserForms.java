@@ -1,6 +1,6 @@
 package io.leveret.admin.user;
 
-import io.leveret.admin.security.Tag;
+import io.leveret.model.api.Tag;
 import io.leveret.model.view.PermissionView;
 import io.leveret.model.view.TopicPermissionView;
 import io.leveret.model.view.UserView;

@@ -3,14 +3,15 @@ package io.leveret.admin.user;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.PermissionOperations;
+import io.leveret.model.api.Tag;
+import io.leveret.model.api.UserOperations;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
@@ -59,9 +60,9 @@ class UserPages {
     @GetMapping("/users")
     @RequiresTag(Tag.ADMINISTRATOR)
     String list(@RequestParam Map<String, String> query, @ModelAttribute("frame") PageFrame frame, Model model) {
-        List<PermissionView> permissions = queries.list(ControlPath.of("permissions"), PermissionView.class);
-        List<TopicPermissionView> topics = queries.list(ControlPath.of("topic-permissions"), TopicPermissionView.class);
-        List<UserRow> rows = queries.list(ControlPath.of("users"), UserView.class).stream()
+        List<PermissionView> permissions = queries.get(PermissionOperations.LIST.at());
+        List<TopicPermissionView> topics = queries.get(PermissionOperations.LIST_TOPICS.at());
+        List<UserRow> rows = queries.get(UserOperations.LIST.at()).stream()
                 .map(user -> new UserRow(
                         user,
                         permissions.stream()
@@ -73,7 +74,7 @@ class UserPages {
                 .toList();
         model.addAttribute("rows", rows);
         String edit = query.get("edit");
-        UserView edited = edit == null ? null : queries.get(UserMutations.path(edit), UserView.class);
+        UserView edited = edit == null ? null : queries.get(UserOperations.GET.at(edit));
         model.addAttribute("forms", UserForms.of(edited, permissions, topics, query));
         return "user/list";
     }
@@ -117,8 +118,7 @@ class UserPages {
 
     private String save(String name, Map<String, String> fields, List<String> tags) {
         String password = fields.getOrDefault("password", "");
-        UserView existing =
-                queries.find(UserMutations.path(name), UserView.class).orElse(null);
+        UserView existing = queries.find(UserOperations.GET.at(name)).orElse(null);
         boolean keepPassword = password.isEmpty() && existing != null;
         List<String> mergedTags = mergeTags(existing, fields, tags);
         UserDeclaration declaration = new UserDeclaration(
@@ -126,7 +126,7 @@ class UserPages {
                 keepPassword && existing != null ? existing.passwordHash() : null,
                 keepPassword && existing != null ? existing.hashingAlgorithm() : null,
                 mergedTags);
-        commands.apply(UserMutations.save(name, declaration));
+        commands.apply(UserOperations.SAVE.at(name).withBody(declaration));
         String message = "User " + name + " is saved "
                 + (mergedTags.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", mergedTags) + ".");
         if (keepPassword) {
@@ -158,7 +158,7 @@ class UserPages {
         String vhost = fields.getOrDefault("in", "/");
         TopicPermissionDeclaration declaration = new TopicPermissionDeclaration(
                 fields.getOrDefault("exchange", ""), fields.getOrDefault("write", ""), fields.getOrDefault("read", ""));
-        commands.apply(UserMutations.setTopicPermission(vhost, name, declaration));
+        commands.apply(PermissionOperations.SET_TOPIC.at(vhost, name).withBody(declaration));
     }
 
     private void setPermission(String name, Map<String, String> fields) {
@@ -167,7 +167,7 @@ class UserPages {
                 fields.getOrDefault("configure", ""),
                 fields.getOrDefault("write", ""),
                 fields.getOrDefault("read", ""));
-        commands.apply(UserMutations.setPermission(vhost, name, declaration));
+        commands.apply(PermissionOperations.SET.at(vhost, name).withBody(declaration));
     }
 
     private void delete(String name, Map<String, String> fields, RedirectAttributes flash) {
@@ -177,7 +177,7 @@ class UserPages {
                         "Delete user",
                         "/users")
                 .requireConfirmed(fields);
-        commands.apply(UserMutations.delete(name));
+        commands.apply(UserOperations.DELETE.at(name));
         flash.addFlashAttribute("done", "User " + name + " is deleted.");
     }
 
@@ -189,7 +189,7 @@ class UserPages {
                         "Clear permission",
                         returnPath(fields))
                 .requireConfirmed(fields);
-        commands.apply(UserMutations.revoke(vhost, name));
+        commands.apply(PermissionOperations.CLEAR.at(vhost, name));
         flash.addFlashAttribute("done", "The permission of " + Formats.qualified(name, vhost) + " is deleted.");
     }
 
@@ -201,7 +201,7 @@ class UserPages {
                         "Clear topic permissions",
                         returnPath(fields))
                 .requireConfirmed(fields);
-        commands.apply(UserMutations.revokeTopics(vhost, name));
+        commands.apply(PermissionOperations.CLEAR_TOPICS.at(vhost, name));
         flash.addFlashAttribute("done", "The topic permissions of " + Formats.qualified(name, vhost) + " are deleted.");
     }
 }

@@ -1,20 +1,20 @@
 package io.leveret.admin.vhost;
 
-import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.Tag;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.VhostDeclaration;
 import io.leveret.model.view.BindingView;
-import io.leveret.model.view.QueueView;
 import io.leveret.model.view.VhostView;
 import java.util.List;
 import java.util.Map;
@@ -65,13 +65,10 @@ class TracingPages {
     @GetMapping("/tracing")
     String page(@ModelAttribute("frame") PageFrame frame, Model model) {
         Map<String, List<BindingView>> bindingsByVhost = new TreeMap<>();
-        for (VhostView vhost : queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class)) {
+        for (VhostView vhost : queries.get(VhostOperations.LIST.at().withoutStats())) {
             if (vhost.isTracing() && frame.shows(vhost.name())) {
                 bindingsByVhost.put(
-                        vhost.name(),
-                        queries.list(
-                                ControlPath.of("exchanges", vhost.name(), EXCHANGE, "bindings", "source"),
-                                BindingView.class));
+                        vhost.name(), queries.get(ExchangeOperations.BINDINGS_FROM.at(vhost.name(), EXCHANGE)));
             }
         }
         model.addAttribute("traced", bindingsByVhost);
@@ -82,10 +79,11 @@ class TracingPages {
     String start(@RequestParam String in, @RequestParam(defaultValue = "") String pattern, RedirectAttributes flash) {
         FormAction.runSteps(flash, completed -> {
             if (!pattern.isEmpty()) {
-                commands.apply(Mutation.put("queue", in, QUEUE, traceQueuePath(in), QUEUE_DECLARATION));
+                commands.apply(QueueOperations.DECLARE.at(in, QUEUE).withBody(QUEUE_DECLARATION));
                 completed.add("The queue " + QUEUE + " is declared.");
-                commands.apply(
-                        BindingMutations.bind(in, EXCHANGE, "q", QUEUE, new BindingDeclaration(pattern, Map.of())));
+                commands.apply(BindingOperations.BIND
+                        .at(in, EXCHANGE, "q", QUEUE)
+                        .withBody(new BindingDeclaration(pattern, Map.of())));
                 completed.add("It is bound with the pattern.");
             }
             setTracing(in, true);
@@ -97,7 +95,8 @@ class TracingPages {
     @PostMapping("/tracing/stop")
     String stop(@RequestParam String in, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            boolean hasTraceQueue = queries.find(traceQueuePath(in).withoutStats(), QueueView.class)
+            boolean hasTraceQueue = queries.find(
+                            QueueOperations.GET.at(in, QUEUE).withoutStats())
                     .isPresent();
             setTracing(in, false);
             return "Tracing is off in " + in + "."
@@ -108,13 +107,9 @@ class TracingPages {
         return REDIRECT;
     }
 
-    private static ControlPath traceQueuePath(String vhost) {
-        return ControlPath.of("queues", vhost, QUEUE);
-    }
-
     private void setTracing(String vhost, boolean isEnabled) {
         // Fail if the vhost has been deleted in the meantime, because saving would recreate it.
-        queries.get(VhostMutations.path(vhost).withoutStats(), VhostView.class);
-        commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isEnabled, null)));
+        queries.get(VhostOperations.GET.at(vhost).withoutStats());
+        commands.apply(VhostOperations.SAVE.at(vhost).withBody(new VhostDeclaration(null, null, isEnabled, null)));
     }
 }

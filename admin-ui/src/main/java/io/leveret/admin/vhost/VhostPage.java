@@ -1,18 +1,15 @@
 package io.leveret.admin.vhost;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.web.page.LimitRow;
 import io.leveret.admin.web.page.LimitUsage;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
-import io.leveret.model.view.PermissionView;
-import io.leveret.model.view.TopicPermissionView;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.view.UserView;
-import io.leveret.model.view.VhostLimitsView;
-import io.leveret.model.view.VhostView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,15 +35,15 @@ class VhostPage {
     @GetMapping("/vhosts/{vhost}")
     String vhost(@PathVariable String vhost, @ModelAttribute("frame") PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
-        ControlPath path = VhostMutations.path(vhost);
-        model.addAttribute("row", new VhostRow(queries.get(path.allowCached(), VhostView.class)));
+        model.addAttribute(
+                "row", new VhostRow(queries.get(VhostOperations.GET.at(vhost).allowCached())));
         model.addAttribute("limits", limits(vhost));
         if (frame.isAdministrator()) {
-            model.addAttribute("permissions", queries.list(path.plus("permissions"), PermissionView.class));
-            model.addAttribute("topics", queries.list(path.plus("topic-permissions"), TopicPermissionView.class));
+            model.addAttribute("permissions", queries.get(VhostOperations.PERMISSIONS.at(vhost)));
+            model.addAttribute("topics", queries.get(VhostOperations.TOPIC_PERMISSIONS.at(vhost)));
             model.addAttribute(
                     "users",
-                    queries.list(ControlPath.of("users"), UserView.class).stream()
+                    queries.get(UserOperations.LIST.at()).stream()
                             .map(UserView::name)
                             .toList());
         }
@@ -62,8 +59,7 @@ class VhostPage {
     /** Returns a row for every kind of limit. Limits that are not set are included, to show the current usage. */
     private List<LimitRow> limits(String vhost) {
         Map<String, Integer> configured = new HashMap<>();
-        queries.list(ControlPath.of("vhost-limits", vhost), VhostLimitsView.class)
-                .forEach(view -> configured.putAll(view.value()));
+        queries.get(VhostOperations.LIMITS.at(vhost)).forEach(view -> configured.putAll(view.value()));
         LimitUsage usage = new LimitUsage(queries, queueList);
         return LimitRow.VHOST_LIMITS.stream()
                 .map(limit -> new LimitRow(

@@ -3,15 +3,14 @@ package io.leveret.admin.vhost;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.Tag;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.VhostDeclaration;
-import io.leveret.model.view.VhostView;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -34,7 +33,7 @@ class VhostPages {
 
     @GetMapping("/vhosts")
     String list(@ModelAttribute("frame") PageFrame frame, Model model) {
-        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").allowCached(), VhostView.class).stream()
+        List<VhostRow> rows = queries.get(VhostOperations.LIST.at().allowCached()).stream()
                 .filter(vhost -> frame.user().mayList(vhost.name()))
                 .map(VhostRow::new)
                 .toList();
@@ -55,10 +54,10 @@ class VhostPages {
                     flash.addFlashAttribute("refused", "The typed name is not the virtual host's name.");
                     return "redirect:/vhosts";
                 }
-                commands.apply(VhostMutations.delete(name));
+                commands.apply(VhostOperations.DELETE.at(name));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is deleted with all its contents.");
             } else if ("protect".equals(fields.get("do"))) {
-                commands.apply(VhostMutations.setProtection(name, true));
+                commands.apply(VhostOperations.PROTECT.at(name));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is protected from deletion.");
             } else if ("unprotect".equals(fields.get("do"))) {
                 Confirmation.of(
@@ -67,11 +66,12 @@ class VhostPages {
                                 "Remove protection",
                                 Paths.vhost(name))
                         .requireConfirmed(fields);
-                commands.apply(VhostMutations.setProtection(name, false));
+                commands.apply(VhostOperations.UNPROTECT.at(name));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is no longer protected from deletion.");
             } else {
-                commands.apply(VhostMutations.save(
-                        name, new VhostDeclaration(fields.getOrDefault("description", ""), null, null, null)));
+                commands.apply(VhostOperations.SAVE
+                        .at(name)
+                        .withBody(new VhostDeclaration(fields.getOrDefault("description", ""), null, null, null)));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is saved.");
             }
         } catch (BrokerRefusedException e) {

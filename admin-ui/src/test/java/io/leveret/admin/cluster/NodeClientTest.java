@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.view.NamedView;
@@ -29,7 +32,7 @@ class NodeClientTest {
     /** A closed port refuses connections at once, so a long timeout only helps on a slow machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final ControlPath NAME = ControlPath.of("cluster-name");
+    private static final Call<NamedView> NAME = ClusterOperations.GET_NAME.at();
 
     private static final String MEMBERS = "GET /node/process/members";
     private static final Credentials ANN = new Credentials("ann", "pw", "127.0.0.1");
@@ -50,10 +53,10 @@ class NodeClientTest {
         first.shows("/cluster-name", new NamedView("one"));
         second.shows("/cluster-name", new NamedView("two"));
         NodeClient client = client(FakeNode.SECRET, first.address(), second.address());
-        assertThat(client.get(NAME, NamedView.class).name()).isEqualTo("one");
+        assertThat(client.get(NAME).name()).isEqualTo("one");
         first.close();
-        assertThat(client.get(NAME, NamedView.class).name()).isEqualTo("two");
-        assertThat(client.get(NAME, NamedView.class).name()).isEqualTo("two");
+        assertThat(client.get(NAME).name()).isEqualTo("two");
+        assertThat(client.get(NAME).name()).isEqualTo("two");
     }
 
     @Test
@@ -95,7 +98,7 @@ class NodeClientTest {
         });
         second.shows("/cluster-name", new NamedView("two"));
         NodeClient client = client(FakeNode.SECRET, first.address(), second.address());
-        assertThat(client.get(NAME, NamedView.class).name()).isEqualTo("two");
+        assertThat(client.get(NAME).name()).isEqualTo("two");
     }
 
     @Test
@@ -144,7 +147,7 @@ class NodeClientTest {
             closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String address = "127.0.0.1:" + closed.getLocalPort();
             NodeClient client = client(FakeNode.SECRET, address);
-            assertThatThrownBy(() -> client.get(NAME, NamedView.class))
+            assertThatThrownBy(() -> client.get(NAME))
                     .isInstanceOf(BrokerUnavailableException.class)
                     .hasMessageContaining("cannot connect to " + address + ": connection refused");
         }
@@ -153,7 +156,7 @@ class NodeClientTest {
     @Test
     void aWrongSecretIsNotReportedAsAWrongPassword() {
         NodeClient client = client("another", first.address());
-        assertThatThrownBy(() -> client.get(NAME, NamedView.class))
+        assertThatThrownBy(() -> client.get(NAME))
                 .isInstanceOf(BrokerUnavailableException.class)
                 .hasMessageContaining("refused the admin's request (HTTP 401)");
     }
@@ -172,8 +175,7 @@ class NodeClientTest {
     @Test
     void aViewIsReadAsItWasSent() {
         first.shows("/queues", Samples.queues());
-        List<QueueView> queues =
-                client(FakeNode.SECRET, first.address()).list(ControlPath.of("queues"), QueueView.class);
+        List<QueueView> queues = client(FakeNode.SECRET, first.address()).get(QueueOperations.LIST.at());
         assertThat(queues).isEqualTo(Samples.queues());
     }
 
@@ -210,13 +212,13 @@ class NodeClientTest {
                 request -> new FakeNode.Answer(
                         200, "{}", Map.of(ClockOffsets.HEADER, Long.toString(nodeTime.toEpochMilli()))));
         NodeClient client = client(FakeNode.SECRET, first.address());
-        client.get(NAME, Object.class);
+        client.get(NAME);
         assertThat(new ClusterClock(client, Clock.systemUTC()).instant())
                 .isBetween(nodeTime, nodeTime.plus(Duration.ofHours(1)));
     }
 
-    private static Mutation rename() {
-        return Mutation.put("cluster name", "", "x", NAME, new NamedView("x"));
+    private static Call<?> rename() {
+        return ClusterOperations.SET_NAME.at().withBody(new NamedView("x"));
     }
 
     /** After the connect timeout, a login counts as slow. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.view.NamedView;
@@ -29,7 +30,7 @@ class QueueListTest extends AdminTest {
         assertThat(queues.groups()).hasSize(3);
         NODE.shows("/queues", List.of(Samples.queue("only", 1, List.of(Samples.leader(Samples.N1)), null)));
         NODE.on("PUT /cluster-name", request -> FakeNode.empty(204));
-        commands.apply(Mutation.put("cluster name", "", "x", ControlPath.of("cluster-name"), new NamedView("x")));
+        commands.apply(ClusterOperations.SET_NAME.at().withBody(new NamedView("x")));
         assertThat(queues.groups()).hasSize(1);
         queues.clear();
     }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.UserOperations;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import org.springframework.security.authentication.UsernamePasswordAuthenticatio
 import org.springframework.security.core.context.SecurityContextHolder;
 
 class AuditingBrokerCommandsTest extends AdminTest {
-    private static final ControlPath POLICY = ControlPath.of("policies", "/", "ha-all");
 
     @Autowired
     private BrokerCommands commands;
@@ -45,8 +45,10 @@ class AuditingBrokerCommandsTest extends AdminTest {
 
     @Test
     void aChangeIsRecordedWithTheStateBeforeAndAfter() {
-        commands.apply(Mutation.put(
-                "policy", "/", "ha-all", POLICY, Map.of("pattern", "^b", "definition", Map.of("ha-mode", "all"))));
+        commands.apply(PolicyOperations.POLICIES
+                .save
+                .at("/", "ha-all")
+                .withBody(Map.of("pattern", "^b", "definition", Map.of("ha-mode", "all"))));
         assertThat(newest()).satisfies(change -> {
             assertThat(change.toEntry().author().user()).isEqualTo("ops");
             assertThat(change.verb()).isEqualTo("save");
@@ -59,8 +61,10 @@ class AuditingBrokerCommandsTest extends AdminTest {
 
     @Test
     void aRefusedChangeIsRecordedWithItsReason() {
-        assertThatThrownBy(() -> commands.apply(
-                        Mutation.put("policy", "/", "ha-all", POLICY, Map.of("pattern", "", "definition", Map.of()))))
+        assertThatThrownBy(() -> commands.apply(PolicyOperations.POLICIES
+                        .save
+                        .at("/", "ha-all")
+                        .withBody(Map.of("pattern", "", "definition", Map.of()))))
                 .isInstanceOf(BrokerRefusedException.class);
         assertThat(newest().outcome()).isEqualTo(Change.Outcome.REFUSED);
         assertThat(newest().reason()).contains("no policy provided");
@@ -74,7 +78,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
                 request -> {
                     throw new IOException("cut");
                 });
-        assertThatThrownBy(() -> commands.apply(Mutation.delete("policy", "/", "ha-all", POLICY)));
+        assertThatThrownBy(() -> commands.apply(PolicyOperations.POLICIES.delete.at("/", "ha-all")));
         assertThat(newest().outcome()).isEqualTo(Change.Outcome.UNKNOWN);
         assertThat(newest().before()).contains("^orders");
     }
@@ -82,8 +86,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
     @Test
     void passwordHashesAreNotRecorded() {
         NODE.on("PUT /users/guest", request -> FakeNode.empty(204));
-        commands.apply(
-                Mutation.put("user", "", "guest", ControlPath.of("users", "guest"), Map.of("password", "geheim")));
+        commands.apply(UserOperations.SAVE.at("guest").withBody(Map.of("password", "geheim")));
         assertThat(newest().before()).contains("administrator").doesNotContain("aGFzaA==");
         assertThat(newest().after()).doesNotContain("aGFzaA==").doesNotContain("geheim");
     }
@@ -92,7 +95,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
     void queuesAreRecordedWithoutStatistics() {
         NODE.on("DELETE /queues/%2F/plain", request -> FakeNode.empty(204));
         NODE.forget();
-        commands.apply(Mutation.delete("queue", "/", "plain", ControlPath.of("queues", "/", "plain")));
+        commands.apply(QueueOperations.DELETE.at("/", "plain"));
         assertThat(newest().before()).contains("\"name\":\"plain\"");
         assertThat(NODE.received())
                 .extracting(FakeNode.Received::target)

@@ -2,8 +2,6 @@ package io.leveret.admin.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.security.SignedInUser;
@@ -89,7 +87,7 @@ class TimelineImporterTest extends AdminTest {
 
     @Test
     void theNodesEntryReplacesTheAdminsRowWhicheverEndsFirst() {
-        Mutation delete = Mutation.delete("policy", "/", "old", ControlPath.of("policies"));
+        TimelineEntry.Action delete = new TimelineEntry.Action("delete", "policy", "/", "old");
         table.insert(new Change("1", Instant.EPOCH, "ops", "api", delete, null));
         table.importEntries(List.of(policy("1", 1, "api", DONE)));
         table.complete("1", row -> row.complete(Change.Outcome.UNKNOWN, "no answer", null));
@@ -195,10 +193,9 @@ class TimelineImporterTest extends AdminTest {
 
     @Test
     void requestsThatReachedNoNodeAreRetainedApartFromChanges() {
-        Mutation.Subject queue = new Mutation.Subject("queue", "/", "q", null);
         for (String verb : List.of("publish to", "purge", "synchronise")) {
-            Mutation mutation = Mutation.action(verb, queue, "POST", ControlPath.of("queues"), null);
-            table.insert(new Change(verb, Instant.EPOCH, "ops", "api", mutation, null));
+            TimelineEntry.Action action = new TimelineEntry.Action(verb, "queue", "/", "q");
+            table.insert(new Change(verb, Instant.EPOCH, "ops", "api", action, null));
         }
         table.complete("synchronise", row -> row.complete(Change.Outcome.UNAVAILABLE, "no node", null));
 

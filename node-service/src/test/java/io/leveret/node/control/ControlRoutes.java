@@ -1,19 +1,25 @@
 package io.leveret.node.control;
 
+import io.leveret.model.api.Operation;
 import io.leveret.node.control.ports.PortCheck;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.runtime.SystemClock;
 import java.util.List;
+import java.util.Set;
 
 /** The routes of the control API, for tests in other packages. */
 public final class ControlRoutes {
     private ControlRoutes() {}
 
-    /** Method and path of each, such as {@code PUT queues/{vhost}/{queue}}. */
-    @SuppressWarnings("NullAway") // no route is called
+    /** Method and path of each, such as {@code PUT queues/{vhost}/{name}}. */
     public static List<String> names() {
+        return operations().stream().map(Operation::toString).toList();
+    }
+
+    public static Set<Operation<?>> operations() {
         return ControlApi.routes(
                         new ResourceContext(null, null, null), new PortCheck(null, null, null), new SystemClock())
-                .names();
+                .handlers()
+                .keySet();
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
@@ -81,7 +82,7 @@ class ControlTlsTest {
     private void start(TlsMaterial vouchedFor, TlsMaterial shown) {
         node.close();
         node = new CloseStack();
-        Routes routes = new Routes().add("POST", "echo", request -> HandlerResponse.ok(request.json()));
+        Routes routes = new Routes().add(PeerOperations.PUSH_TIMELINE, request -> HandlerResponse.ok(request.json()));
         RequestGuard guard = new RequestGuard(
                 SIGNATURE, new SystemClock(), new SecureRandomness(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(
@@ -105,12 +106,13 @@ class ControlTlsTest {
 
     private ControlResponse echo(SignedClient client, String text) throws IOException {
         byte[] body = ("{\"text\":\"" + text + "\"}").getBytes(UTF_8);
-        return client.send(ControlRequest.of("127.0.0.1:" + port, "POST", "/control/echo", body, PATIENCE), request -> {
-            if (request.tls() == null) {
-                unencrypted.add(request.target() + new String(request.body(), UTF_8));
-            }
-            return http.send(request);
-        });
+        return client.send(
+                ControlRequest.of("127.0.0.1:" + port, "POST", "/control/node/timeline", body, PATIENCE), request -> {
+                    if (request.tls() == null) {
+                        unencrypted.add(request.target() + new String(request.body(), UTF_8));
+                    }
+                    return http.send(request);
+                });
     }
 
     @Test

@@ -100,75 +100,75 @@ class PermissionMatrixTest {
         Map<String, Object> toOther = Map.of("x-dead-letter-exchange", "other");
         return List.of(
                 new Row(
-                        "PUT queues/{vhost}/{queue}",
+                        "PUT queues/{vhost}/{name}",
                         "/queues/%2F/new",
                         "{}",
                         "configure:new",
                         declareQueue("new", Map.of())),
                 new Row(
-                        "PUT queues/{vhost}/{queue}",
+                        "PUT queues/{vhost}/{name}",
                         "/queues/%2F/new",
                         deadLetters,
                         "configure:new read:new write:other",
                         declareQueue("new", toOther)),
                 new Row(
-                        "PUT queues/{vhost}/{queue}",
+                        "PUT queues/{vhost}/{name}",
                         "/queues/%2F/dead-lettering",
                         deadLetters,
                         "configure:dead-lettering",
                         declareQueue("dead-lettering", toOther)),
                 new Row(
-                        "PUT queues/{vhost}/{queue}",
+                        "PUT queues/{vhost}/{name}",
                         "/queues/%2F/n%0Aew",
                         "{}",
                         "configure:new",
                         declareQueue("n\new", Map.of())),
                 new Row(
-                        "DELETE queues/{vhost}/{queue}",
+                        "DELETE queues/{vhost}/{name}",
                         "/queues/%2F/queue",
                         "",
                         "configure:queue",
                         new AMQP.Queue.Delete.Builder().queue("queue").build()),
                 new Row(
-                        "DELETE queues/{vhost}/{queue}/contents",
+                        "DELETE queues/{vhost}/{name}/contents",
                         "/queues/%2F/queue/contents",
                         "",
                         "read:queue",
                         new AMQP.Queue.Purge.Builder().queue("queue").build()),
-                new Row("PUT queues/{vhost}/{queue}/pause", "/queues/%2F/queue/pause", "", "configure:queue", null),
-                new Row("PUT queues/{vhost}/{queue}/resume", "/queues/%2F/queue/resume", "", "configure:queue", null),
+                new Row("PUT queues/{vhost}/{name}/pause", "/queues/%2F/queue/pause", "", "configure:queue", null),
+                new Row("PUT queues/{vhost}/{name}/resume", "/queues/%2F/queue/resume", "", "configure:queue", null),
                 new Row(
-                        "POST queues/{vhost}/{queue}/get",
+                        "POST queues/{vhost}/{name}/get",
                         "/queues/%2F/queue/get",
                         "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}",
                         "read:queue",
                         new AMQP.Basic.Get.Builder().queue("queue").build()),
                 new Row(
-                        "PUT exchanges/{vhost}/{exchange}",
+                        "PUT exchanges/{vhost}/{name}",
                         "/exchanges/%2F/new",
                         "{}",
                         "configure:new",
                         declareExchange("new", Map.of())),
                 new Row(
-                        "PUT exchanges/{vhost}/{exchange}",
+                        "PUT exchanges/{vhost}/{name}",
                         "/exchanges/%2F/new",
                         alternate,
                         "configure:new read:new write:other",
                         declareExchange("new", Map.of("alternate-exchange", "other"))),
                 new Row(
-                        "PUT exchanges/{vhost}/{exchange}",
+                        "PUT exchanges/{vhost}/{name}",
                         "/exchanges/%2F/other",
                         alternate,
                         "configure:other",
                         declareExchange("other", Map.of("alternate-exchange", "other"))),
                 new Row(
-                        "DELETE exchanges/{vhost}/{exchange}",
+                        "DELETE exchanges/{vhost}/{name}",
                         "/exchanges/%2F/other",
                         "",
                         "configure:other",
                         new AMQP.Exchange.Delete.Builder().exchange("other").build()),
                 new Row(
-                        "POST exchanges/{vhost}/{exchange}/publish",
+                        "POST exchanges/{vhost}/{name}/publish",
                         "/exchanges/%2F/topic/publish",
                         "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"" + KEY + "\"}",
                         "write:topic topic-write:" + KEY,
@@ -177,13 +177,13 @@ class PermissionMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "POST exchanges/{vhost}/{exchange}/publish",
+                        "POST exchanges/{vhost}/{name}/publish",
                         "/exchanges/%2F/amq.default/publish",
                         "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"nosuch\"}",
                         "write:amq.default",
                         new AMQP.Basic.Publish.Builder().routingKey("nosuch").build()),
                 new Row(
-                        "POST bindings/{vhost}/e/{exchange}/q/{destination}",
+                        "POST bindings/{vhost}/e/{source}/{kind}/{destination}",
                         "/bindings/%2F/e/topic/q/queue",
                         key,
                         "write:queue read:topic topic-read:" + KEY,
@@ -193,7 +193,7 @@ class PermissionMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "DELETE bindings/{vhost}/e/{exchange}/q/{destination}/{key}",
+                        "DELETE bindings/{vhost}/e/{source}/{kind}/{destination}/{key}",
                         "/bindings/%2F/e/topic/q/queue/" + KEY,
                         "",
                         "write:queue read:topic topic-read:" + KEY,
@@ -203,7 +203,7 @@ class PermissionMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "POST bindings/{vhost}/e/{exchange}/e/{destination}",
+                        "POST bindings/{vhost}/e/{source}/{kind}/{destination}",
                         "/bindings/%2F/e/topic/e/other",
                         key,
                         "write:other read:topic topic-read:" + KEY,
@@ -213,7 +213,7 @@ class PermissionMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "DELETE bindings/{vhost}/e/{exchange}/e/{destination}/{key}",
+                        "DELETE bindings/{vhost}/e/{source}/{kind}/{destination}/{key}",
                         "/bindings/%2F/e/topic/e/other/" + KEY,
                         "",
                         "write:other read:topic topic-read:" + KEY,
@@ -231,9 +231,9 @@ class PermissionMatrixTest {
     }
 
     static List<Row> withoutAmqp() {
-        String start = "POST queues/{vhost}/{queue}/moves";
+        String start = "POST queues/{vhost}/{name}/moves";
         String moves = "/queues/%2F/queue/moves";
-        String extended = "POST queues/{vhost}/{queue}/extended-moves";
+        String extended = "POST queues/{vhost}/{name}/extended-moves";
         String extendedMoves = "/queues/%2F/queue/extended-moves";
         String both = "read:queue write:amq.default";
         return List.of(
@@ -248,10 +248,10 @@ class PermissionMatrixTest {
                         null),
                 new Row(extended, extendedMoves, "{\"action\":\"requeue\",\"dry_run\":true}", both, null),
                 new Row(extended, extendedMoves, "{\"action\":\"delete\",\"count\":1}", "read:queue", null),
-                new Row("POST queues/{vhost}/{queue}/browse", "/queues/%2F/queue/browse", "{}", "read:queue", null),
-                new Row("GET queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
-                new Row("DELETE queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
-                new Row("GET queues/{vhost}/{queue}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
+                new Row("POST queues/{vhost}/{name}/browse", "/queues/%2F/queue/browse", "{}", "read:queue", null),
+                new Row("GET queues/{vhost}/{name}/moves", moves, "", "read:queue", null),
+                new Row("DELETE queues/{vhost}/{name}/moves", moves, "", "read:queue", null),
+                new Row("GET queues/{vhost}/{name}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
     }
 
     private static Method declareQueue(String name, Map<String, Object> arguments) {
@@ -297,10 +297,10 @@ class PermissionMatrixTest {
     @Test
     void everyOperationHasARow() {
         Set<String> known = rows().stream().map(Row::route).collect(Collectors.toCollection(HashSet::new));
-        known.add("POST queues/{vhost}/{queue}/actions"); // for administrators
-        known.add("PUT queues/{vhost}/{queue}/leader"); // for administrators
-        known.add("PUT queues/{vhost}/{queue}/members/{node}"); // for the CLI
-        known.add("DELETE queues/{vhost}/{queue}/members/{node}"); // for the CLI
+        known.add("POST queues/{vhost}/{name}/actions"); // for administrators
+        known.add("PUT queues/{vhost}/{name}/leader"); // for administrators
+        known.add("PUT queues/{vhost}/{name}/members/{node}"); // for the CLI
+        known.add("DELETE queues/{vhost}/{name}/members/{node}"); // for the CLI
         known.add("POST mirror-sync"); // for administrators
         withoutAmqp().forEach(row -> known.add(row.route()));
         assertThat(ControlRoutes.names())

@@ -22,7 +22,9 @@ class RouteVariablesTest {
             createObjects(node);
             List<String> failed = new ArrayList<>();
             for (String route : routes) {
-                String[] words = route.replaceAll("\\{\\w+}", "x").split(" ");
+                String[] words = route.replace("{kind}/", "q/")
+                        .replaceAll("\\{\\w+}", "x")
+                        .split(" ");
                 int status = node.ask(words[0], "/" + words[1], "{}").status();
                 if (status == 500) {
                     failed.add(route);

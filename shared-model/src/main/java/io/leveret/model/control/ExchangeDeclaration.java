@@ -5,7 +5,9 @@ import java.util.Map;
 
 /** The body of {@code PUT /exchanges/…}. */
 public record ExchangeDeclaration(
+        @JsonProperty(value = "type", defaultValue = "direct")
         String type,
+
         @JsonProperty("durable") boolean isDurable,
         @JsonProperty("auto_delete") boolean isAutoDelete,
         @JsonProperty("internal") boolean isInternal,

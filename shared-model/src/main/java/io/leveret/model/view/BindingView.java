@@ -24,7 +24,8 @@ public record BindingView(
         @JsonProperty("destination_type") String destinationType,
         @JsonProperty("routing_key") String routingKey,
         Map<String, Object> arguments,
-        @JsonProperty("properties_key") String propertiesKey) {
+        @JsonProperty("properties_key") String propertiesKey)
+        implements VhostScoped {
 
     public static final String TO_QUEUE = "queue";
     public static final String TO_EXCHANGE = "exchange";

@@ -26,7 +26,7 @@ public record ExchangeView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats,
         @Nullable List<Incoming> incoming,
         @JsonProperty("messages_delayed") @Nullable Long messagesDelayed)
-        implements Named {
+        implements Named, VhostScoped {
 
     /** The counters of one channel's publishes to the exchange. */
     public record Incoming(

@@ -40,7 +40,8 @@ public record FederationLinkView(
         @Nullable String timestamp,
         @JsonProperty("idle") @Nullable Boolean isIdle,
         @JsonProperty("messages_moved") @Nullable Long moved,
-        @JsonProperty("last_moved_at") @Nullable String movedAt) {
+        @JsonProperty("last_moved_at") @Nullable String movedAt)
+        implements VhostScoped {
 
     /** Emulates RabbitMQ's {@code local_channel}, where Telegraf reads throughput. Both counters are {@code moved}. */
     @JsonAnyGetter

@@ -14,4 +14,4 @@ public record PolicyView(
         Map<String, Object> definition,
         int priority,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error)
-        implements Named {}
+        implements Named, VhostScoped {}

@@ -46,4 +46,4 @@ public record ShovelView(
         @JsonProperty("messages_waiting") @Nullable Long waiting,
         @JsonProperty("lag_seconds") @Nullable Long lagSeconds,
         @JsonProperty("defined_in") @Nullable String definedIn)
-        implements Named {}
+        implements Named, VhostScoped {}

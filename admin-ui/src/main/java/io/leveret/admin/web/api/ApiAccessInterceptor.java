@@ -4,9 +4,9 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.LoginKind;
 import io.leveret.admin.security.LoginSettings;
 import io.leveret.admin.security.PublicEndpoint;
-import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;
@@ -14,7 +14,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -24,7 +23,6 @@ import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.stereotype.Component;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
-import org.springframework.web.servlet.HandlerMapping;
 
 /**
  * Authenticates every HTTP API request, and checks the user's tags and vhost access. A denied request gets 401, and a
@@ -51,6 +49,12 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 || HttpMethod.OPTIONS.matches(request.getMethod())) {
             return true;
         }
+        Call<?> call = ApiRequests.call(request);
+        Tag required = call.operation().tag();
+        if (required == null) {
+            return true;
+        }
+        String vhost = call.variables().get("vhost");
         CrossSiteGuard.rejectCrossSiteChange(request);
         String header = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (header == null) {
@@ -59,12 +63,12 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
             return false;
         }
         // Unlike RabbitMQ, ignores X-Vhost, which would extend a tag for one vhost to cluster-wide resources.
-        SignedInUser user = authenticate(header, request.getRemoteAddr(), pathVhost(request));
+        SignedInUser user = authenticate(header, request.getRemoteAddr(), vhost);
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
-        checkTags(user, method);
-        checkVhost(user, method, request);
-        DryRun.rejectIfUnsupported(request, method);
+        checkTags(user, required);
+        checkVhost(user, required, vhost);
+        DryRun.rejectIfUnsupported(request, call.operation());
         return true;
     }
 
@@ -118,42 +122,27 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         throw new ApiException(400, "bad_request", "invalid Authorization header (expected base64 of name:password)");
     }
 
-    private static void checkTags(SignedInUser user, HandlerMethod method) {
+    private static void checkTags(SignedInUser user, Tag required) {
         if (!user.has(Tag.MANAGEMENT)) {
             throw denied("Not management user");
         }
-        RequiresTag required = requiredTag(method);
-        if (required == null || user.has(required.value())) {
+        if (user.has(required)) {
             return;
         }
         throw denied(
-                switch (required.value()) {
+                switch (required) {
                     case ADMINISTRATOR -> "Not administrator user";
                     case MONITORING -> "Not monitor user";
                     case POLICYMAKER, MANAGEMENT -> "User not authorised to access object";
                 });
     }
 
-    @SuppressWarnings("unchecked")
-    private static @Nullable String pathVhost(HttpServletRequest request) {
-        Map<String, String> vars =
-                (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
-        return vars == null ? null : vars.get("vhost");
-    }
-
-    private static void checkVhost(SignedInUser user, HandlerMethod method, HttpServletRequest request) {
-        String vhost = pathVhost(request);
+    private static void checkVhost(SignedInUser user, Tag required, @Nullable String vhost) {
         if (vhost != null && !user.maySee(vhost)) {
-            RequiresTag required = requiredTag(method);
-            boolean isPolicy = required != null && required.value() == Tag.POLICYMAKER;
+            boolean isPolicy = required == Tag.POLICYMAKER;
             throw denied(
                     isPolicy ? "User not authorised to access object" : "User not authorised to access virtual host");
         }
-    }
-
-    public static @Nullable RequiresTag requiredTag(HandlerMethod method) {
-        RequiresTag annotation = method.getMethodAnnotation(RequiresTag.class);
-        return annotation != null ? annotation : method.getBeanType().getAnnotation(RequiresTag.class);
     }
 
     /** Creates a 401 error with the given reason. */

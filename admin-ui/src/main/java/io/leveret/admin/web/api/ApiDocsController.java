@@ -1,10 +1,8 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.security.PublicEndpoint;
+import io.leveret.model.api.Operations;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.stream.Collectors;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -28,19 +26,16 @@ class ApiDocsController {
 
     @GetMapping(PAGE)
     @PublicEndpoint
-    String page(Model model) throws IOException {
-        model.addAttribute(
-                "topics",
-                Operation.loadAll().stream()
-                        .collect(Collectors.groupingBy(Operation::topic, LinkedHashMap::new, Collectors.toList())));
+    String page(Model model) {
+        model.addAttribute("topics", Operations.exposedByTopic());
         return "api";
     }
 
     @GetMapping("/api/openapi.json")
     @PublicEndpoint
-    ResponseEntity<Object> openApi(HttpServletRequest request) throws IOException {
+    ResponseEntity<Object> openApi(HttpServletRequest request) {
         return ResponseEntity.ok()
                 .contentType(MediaType.APPLICATION_JSON)
-                .body(OpenApiGenerator.of(Operation.loadAll(), request.getContextPath()));
+                .body(OpenApiGenerator.of(request.getContextPath()));
     }
 }

@@ -1,9 +1,9 @@
 package io.leveret.admin.web.api;
 
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Query;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.stream.Stream;
-import org.springframework.http.HttpMethod;
-import org.springframework.web.method.HandlerMethod;
 
 /** Handles the {@code dry-run} parameter. A request with this parameter never changes anything. */
 public final class DryRun {
@@ -15,9 +15,8 @@ public final class DryRun {
                 .anyMatch(value -> value != null && !value.equals("false"));
     }
 
-    static void rejectIfUnsupported(HttpServletRequest request, HandlerMethod handler) {
-        boolean isQuery = HttpMethod.GET.matches(request.getMethod()) || HttpMethod.HEAD.matches(request.getMethod());
-        if (!isQuery && !handler.hasMethodAnnotation(SupportsDryRun.class) && isRequested(request)) {
+    static void rejectIfUnsupported(HttpServletRequest request, Operation<?> operation) {
+        if (!operation.method().equals("GET") && !operation.query().contains(Query.DRY_RUN) && isRequested(request)) {
             throw ApiException.badRequest("only policies, definitions and moves have a dry run; nothing was changed");
         }
     }

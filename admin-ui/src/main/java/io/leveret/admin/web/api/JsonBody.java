@@ -1,6 +1,7 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.api.Operation;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.ArrayList;
@@ -60,8 +61,9 @@ public final class JsonBody {
         return new JsonBody(fields);
     }
 
-    /** Rejects the body if a key is missing or null. Scripts often send null by mistake after a failed lookup. */
-    public JsonBody require(String... keys) {
+    /** Rejects the body if a required field is missing or null. Scripts often send null after a failed lookup. */
+    public JsonBody requireFieldsOf(Operation<?> operation) {
+        List<String> keys = operation.requiredFields();
         List<String> missing = new ArrayList<>();
         for (String key : keys) {
             if (!fields.containsKey(key)) {

@@ -1,43 +1,30 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.model.RabbitMq;
-import io.leveret.model.view.Window;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operations;
+import io.leveret.model.api.Query;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Generates the OpenAPI 3.0 description of the HTTP API on demand, to avoid any startup cost. Not thread-safe. */
 final class OpenApiGenerator {
-    private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
-    private static final String PAGE = "PAGE";
-    private static final Map<String, List<String>> PARAMETER_GROUPS = Map.of(
-            "LIST",
-            List.of("sort", "sort_reverse", "columns"),
-            PAGE,
-            List.of("page", "page_size", "name", "use_regex"),
-            "STATISTICS",
-            List.of("disable_stats", "enable_queue_totals"),
-            "SAMPLES",
-            Stream.of(Window.Figures.values())
-                    .flatMap(group -> Stream.of(group.age(), group.interval()))
-                    .toList());
-
     private final SchemaGenerator schemas = new SchemaGenerator();
 
     private OpenApiGenerator() {}
 
     /** Generates the OpenAPI document. {@code prefix} is the context path before {@code /api}, and may be empty. */
-    static Map<String, Object> of(List<Operation> operations, String prefix) {
+    static Map<String, Object> of(String prefix) {
         OpenApiGenerator api = new OpenApiGenerator();
         Map<String, Map<String, Object>> paths = new LinkedHashMap<>();
-        for (Operation operation : operations) {
-            paths.computeIfAbsent(operation.path(), key -> new LinkedHashMap<>())
-                    .put(operation.method().toLowerCase(Locale.ROOT), api.operation(operation));
-        }
+        Operations.exposedByTopic()
+                .forEach((topic, operations) -> operations.forEach(
+                        operation -> paths.computeIfAbsent("/api/" + operation.template(), key -> new LinkedHashMap<>())
+                                .put(operation.method().toLowerCase(Locale.ROOT), api.operation(topic, operation))));
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("openapi", "3.0.3");
         document.put(
@@ -66,53 +53,52 @@ final class OpenApiGenerator {
         return document;
     }
 
-    private Map<String, Object> operation(Operation operation) {
+    private Map<String, Object> operation(String topic, Operation<?> operation) {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("operationId", id(operation));
-        description.put("tags", List.of(operation.topic()));
-        description.put("summary", operation.summary());
+        description.put("tags", List.of(topic));
+        description.put("summary", operation.description());
         description.put("parameters", parameters(operation));
-        if (!operation.request().isEmpty()) {
-            description.put("requestBody", Map.of("content", jsonContent(schemas.of(operation.request()))));
+        if (operation.requestType() != Void.class) {
+            description.put("requestBody", Map.of("content", jsonContent(schemas.of(operation.requestType()))));
         }
         description.put("responses", responses(operation));
         return description;
     }
 
     /** Returns an operation id such as {@code get_queues_by_vhost}. */
-    private static String id(Operation operation) {
-        String path =
-                operation.path().substring("/api".length()).replace("{", "by_").replace("}", "");
+    private static String id(Operation<?> operation) {
+        String path = ("/" + operation.template()).replace("{", "by_").replace("}", "");
         return operation.method().toLowerCase(Locale.ROOT) + path.replaceAll("\\W+", "_");
     }
 
-    private static List<Map<String, Object>> parameters(Operation operation) {
-        Stream<Map<String, Object>> inPath =
-                VARIABLE.matcher(operation.path()).results().map(match -> parameter(match.group(1), "path"));
+    private static List<Map<String, Object>> parameters(Operation<?> operation) {
+        Stream<Map<String, Object>> inPath = operation.template().variables().stream()
+                .map(variable -> parameter(variable.name(), "path", variable.values()));
         Stream<Map<String, Object>> inQuery = operation.query().stream()
-                .flatMap(token -> PARAMETER_GROUPS.getOrDefault(token, List.of(token)).stream())
-                .map(name -> parameter(name, "query"));
+                .flatMap(query -> query.names().stream())
+                .map(name -> parameter(name, "query", List.of()));
         return Stream.concat(inPath, inQuery).toList();
     }
 
-    private static Map<String, Object> parameter(String name, String location) {
-        Map<String, Object> schema = name.equals("check")
-                ? Map.of("type", "string", "enum", List.of(Api.HEALTH_CHECKS.split("\\|")))
-                : Map.of("type", "string");
+    private static Map<String, Object> parameter(String name, String location, List<String> values) {
+        Map<String, Object> schema =
+                values.isEmpty() ? Map.of("type", "string") : Map.of("type", "string", "enum", values);
         return Map.of("name", name, "in", location, "required", location.equals("path"), "schema", schema);
     }
 
-    private Map<String, Object> responses(Operation operation) {
+    private Map<String, Object> responses(Operation<?> operation) {
         Map<String, Object> responses = new TreeMap<>();
-        if (!operation.response().isEmpty()) {
-            Map<String, Object> schema = schemas.of(operation.response());
+        if (operation.responseType() != Void.class) {
+            Map<String, Object> item = schemas.of(operation.responseType());
+            Map<String, Object> schema = operation.isList() ? Map.of("type", "array", "items", item) : item;
             responses.put(
                     "200",
                     Map.of(
                             "description",
                             "The result",
                             "content",
-                            jsonContent(operation.query().contains(PAGE) ? listOrPage(schema) : schema)));
+                            jsonContent(operation.query().contains(Query.PAGED) ? listOrPage(schema) : schema)));
         }
         if (!operation.method().equals("GET")) {
             responses.put("2XX", Map.of("description", "Done; 201 if the object is new"));
@@ -120,7 +106,12 @@ final class OpenApiGenerator {
         // The error schema omits the "reason" field, which may be either a string or a list.
         responses.put(
                 "default",
-                Map.of("description", "An error, with its reason", "content", jsonContent(schemas.of("{error}"))));
+                Map.of(
+                        "description",
+                        "An error, with its reason",
+                        "content",
+                        jsonContent(
+                                Map.of("type", "object", "properties", Map.of("error", schemas.of(String.class))))));
         return responses;
     }
 

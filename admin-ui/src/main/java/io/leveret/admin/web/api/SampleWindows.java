@@ -1,6 +1,6 @@
 package io.leveret.admin.web.api;
 
-import io.leveret.admin.cluster.ControlPath;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.Window;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.stream.Stream;
@@ -13,9 +13,9 @@ public final class SampleWindows {
         return Stream.of(Window.Figures.values()).anyMatch(group -> request.getParameter(group.age()) != null);
     }
 
-    /** Adds the request's parameters for historical samples to a control API path. The node validates them. */
-    public static ControlPath of(HttpServletRequest request, ControlPath path) {
-        ControlPath result = path;
+    /** Adds the request's parameters for historical samples to a control API request. The node validates them. */
+    public static <T> Call<T> of(HttpServletRequest request, Call<T> call) {
+        Call<T> result = call;
         for (Window.Figures group : Window.Figures.values()) {
             String age = request.getParameter(group.age());
             String interval = request.getParameter(group.interval());

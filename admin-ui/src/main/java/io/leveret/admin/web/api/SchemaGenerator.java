@@ -1,10 +1,7 @@
 package io.leveret.admin.web.api;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.leveret.model.control.ApiError;
-import io.leveret.model.view.OverviewView;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -15,7 +12,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 
 /** Derives OpenAPI schemas from the records that the API reads and writes. Not thread-safe. */
 final class SchemaGenerator {
@@ -37,24 +33,7 @@ final class SchemaGenerator {
         return namedSchemas;
     }
 
-    /** Returns the schema for a type that is written in the notation of {@code api.txt}. */
-    Map<String, Object> of(String notation) {
-        if (notation.startsWith("[")) {
-            return Map.of("type", "array", "items", of(notation.substring(1, notation.length() - 1)));
-        }
-        if (notation.startsWith("{")) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            StringUtils.commaDelimitedListToSet(notation.substring(1, notation.length() - 1))
-                    .forEach(field -> fields.put(field, of(String.class)));
-            return Map.of("type", "object", "properties", fields, "additionalProperties", true);
-        }
-        String viewClass = OverviewView.class.getPackageName() + "." + notation;
-        String fallback = ApiError.class.getPackageName() + "." + notation;
-        ClassLoader loader = ApiError.class.getClassLoader();
-        return of(ClassUtils.resolveClassName(ClassUtils.isPresent(viewClass, loader) ? viewClass : fallback, loader));
-    }
-
-    private Map<String, Object> of(Type type) {
+    Map<String, Object> of(Type type) {
         if (type instanceof ParameterizedType generic) {
             Type[] typeArgs = generic.getActualTypeArguments();
             return generic.getRawType() == Map.class
@@ -67,7 +46,7 @@ final class SchemaGenerator {
             return simpleSchema;
         }
         if (Stream.of(rawType.getDeclaredMethods()).anyMatch(method -> method.isAnnotationPresent(JsonValue.class))) {
-            return of("{}"); // counters and rates, whose fields vary
+            return Map.of("type", "object", "additionalProperties", true); // counters and rates, whose fields vary
         }
         String name = ClassUtils.getShortName(rawType).replaceAll("View|\\.", "");
         if (!namedSchemas.containsKey(name)) {
@@ -79,8 +58,7 @@ final class SchemaGenerator {
     private Map<String, Object> fields(Class<?> record) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (RecordComponent component : record.getRecordComponents()) {
-            JsonProperty jsonProperty = component.getAccessor().getAnnotation(JsonProperty.class);
-            String name = jsonProperty == null ? component.getName() : jsonProperty.value();
+            String name = BodyConverter.fieldName(component);
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 fields.putAll(fields(component.getType()));
             } else if (!FLATTENED.contains(name)) {

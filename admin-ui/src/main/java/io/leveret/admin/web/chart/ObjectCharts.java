@@ -3,8 +3,9 @@ package io.leveret.admin.web.chart;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.MetricHistoryView.Kind;
 import io.leveret.model.view.QueueView;
@@ -142,7 +143,8 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
         Duration step = axis.step();
         Duration age = step.multipliedBy(axis.count());
         List<ChartSpec> specs = specsFor(subject.kind());
-        ControlPath path = ControlPath.of("past", subject.kind().word())
+        Call<MetricHistoryView> call = ClusterOperations.METRIC_HISTORY
+                .at(subject.kind().word())
                 .with("vhost", subject.vhost())
                 .with("name", subject.name())
                 .with("levels", metricNames(specs, false))
@@ -150,7 +152,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 .with("age", Long.toString(age.toSeconds()))
                 .with("step", Long.toString(step.toSeconds()));
         try {
-            MetricHistoryView history = completer.apply(queries.get(path, MetricHistoryView.class), step);
+            MetricHistoryView history = completer.apply(queries.get(call), step);
             List<Instant> instants = IntStream.rangeClosed(1, axis.count())
                     .mapToObj(i -> frame.now().minus(step.multipliedBy(axis.count() - i)))
                     .toList();

@@ -1,8 +1,8 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
+import io.leveret.model.api.ConnectionOperations;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
@@ -45,8 +45,7 @@ public final class LimitUsage {
                 .computeIfAbsent(
                         limit,
                         key -> key.equals("max-channels")
-                                ? countBy(
-                                        queries.list(ControlPath.of("channels"), ChannelView.class), ChannelView::user)
+                                ? countBy(queries.get(ConnectionOperations.CHANNELS.at()), ChannelView::user)
                                 : countBy(connections(), ConnectionView::user))
                 .getOrDefault(user, 0L);
     }
@@ -54,7 +53,7 @@ public final class LimitUsage {
     private List<ConnectionView> connections() {
         List<ConnectionView> cached = connections;
         if (cached == null) {
-            cached = queries.list(ControlPath.of("connections"), ConnectionView.class);
+            cached = queries.get(ConnectionOperations.LIST.at());
             connections = cached;
         }
         return cached;

@@ -1,7 +1,7 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
+import io.leveret.model.api.Tag;
 
 /** Thrown when the user is not allowed to view a page or to make a change from it. */
 public final class NoAccessException extends RuntimeException {

@@ -9,7 +9,6 @@ import io.leveret.admin.security.RequestPaths;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SavedRequestCookie;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.web.api.ApiAccessInterceptor;
 import io.leveret.model.control.AuthenticatedUser;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletException;
@@ -70,7 +69,9 @@ public class PageAccessInterceptor implements HandlerInterceptor {
         // Create a new security context, because the current one is shared with the session's other requests.
         SecurityContextHolder.setContext(
                 new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(current, null, List.of())));
-        RequiresTag required = ApiAccessInterceptor.requiredTag(method);
+        RequiresTag required = method.hasMethodAnnotation(RequiresTag.class)
+                ? method.getMethodAnnotation(RequiresTag.class)
+                : method.getBeanType().getAnnotation(RequiresTag.class);
         if (required != null) {
             NoAccessException.requireTag(current, required.value());
         }

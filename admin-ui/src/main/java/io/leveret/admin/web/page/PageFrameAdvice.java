@@ -5,11 +5,13 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterCache;
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.NodeMonitor;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.StandbyOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.MissingNodes;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
@@ -125,9 +127,9 @@ class PageFrameAdvice implements ClusterCache {
         if (cached != null && clock.millis() - cached.fetchedAtMillis() < HEALTH_CACHE_MILLIS) {
             return cached;
         }
-        OverviewView overview = queries.get(ControlPath.of("overview").withoutStats(), OverviewView.class);
+        OverviewView overview = queries.get(ClusterOperations.OVERVIEW.at().withoutStats());
         ClusterState nodes = nodeMonitor.read();
-        List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class).stream()
+        List<String> vhosts = queries.get(VhostOperations.LIST.at().withoutStats()).stream()
                 .map(VhostView::name)
                 .toList();
         Health health = new Health(clock.millis(), overview, nodes, vhosts, replicatedVhosts());
@@ -138,7 +140,7 @@ class PageFrameAdvice implements ClusterCache {
     /** Returns the vhosts that are replicated between clusters. A failure must not take every page down with it. */
     private List<StandbyView> replicatedVhosts() {
         try {
-            return queries.list(ControlPath.of("standby"), StandbyView.class);
+            return queries.get(StandbyOperations.LIST.at());
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             return List.of();
         }

@@ -95,9 +95,6 @@ class OpenApiGeneratorTest extends AdminTest {
                 }
             }
             assertThat(operation.has("requestBody")).as(route).isEqualTo(hasBody);
-            if (handler.hasMethodAnnotation(SupportsDryRun.class)) {
-                assertThat(names).as(route).contains("dry-run");
-            }
         });
     }
 

@@ -2,10 +2,11 @@ package io.leveret.admin.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.view.BindingView;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -179,7 +180,8 @@ class PagesTest extends WithoutBrowserTest {
     @ValueSource(strings = {"", "a/b", "50% off", "a b;c+d", "a\\b", "?&#=", "{x}\"<", ".", "..", "tab\there", "ä"})
     void exchangesWithAnyNameHaveAPage(String name) throws Exception {
         logIn("guest", "pw");
-        String target = ControlPath.of("exchanges", "/", name.isEmpty() ? "amq.default" : name)
+        String target = ExchangeOperations.GET
+                .at("/", name.isEmpty() ? "amq.default" : name)
                 .target()
                 .substring("/control".length());
         BindingView toExchange = new BindingView(name, "/", name, BindingView.TO_EXCHANGE, "", Map.of(), "~");
@@ -200,7 +202,7 @@ class PagesTest extends WithoutBrowserTest {
             return;
         }
         String bindings =
-                ControlPath.of("bindings", "/", "e", name, "e", name).target().substring("/control".length());
+                BindingOperations.LIST_BETWEEN.at("/", name, "e", name).target().substring("/control".length());
         NODE.on("DELETE " + bindings + "/%7E", request -> FakeNode.empty(204));
         NODE.on("POST " + bindings, request -> FakeNode.empty(201));
         fields = hidden(page.substring(page.indexOf("Bindings from this exchange")));

@@ -1,6 +1,8 @@
 package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
 import io.leveret.node.control.http.Await;
@@ -33,20 +35,19 @@ public final class DefinitionsResource {
 
     public void addTo(Routes routes) {
         routes.add(
-                        "GET",
-                        "definitions",
+                        DefinitionOperations.EXPORT,
                         request -> HandlerResponse.ok(DefinitionsExport.exportAll(
                                 resources.cluster().image().definitions(),
                                 resources.context().version())))
-                .add("GET", "definitions/{vhost}", this::exportVhost)
-                .add("POST", "definitions", request -> importAll(request, null))
-                .add("POST", "definitions/{vhost}", this::importVhost)
-                .add("GET", "imports", request -> HandlerResponse.ok(importsOfAllNodes()))
-                .add("GET", "node/imports", request -> HandlerResponse.ok(List.copyOf(activeImports.values())));
+                .add(DefinitionOperations.EXPORT_VHOST, this::exportVhost)
+                .add(DefinitionOperations.IMPORT, request -> importAll(request, null))
+                .add(DefinitionOperations.IMPORT_VHOST, this::importVhost)
+                .add(DefinitionOperations.IMPORTS, request -> HandlerResponse.ok(importsOfAllNodes()))
+                .add(PeerOperations.IMPORTS, request -> HandlerResponse.ok(List.copyOf(activeImports.values())));
     }
 
     private List<ImportProgress> importsOfAllNodes() {
-        return resources.cluster().collectAll(activeImports.values(), "/node/imports", ImportProgress.class);
+        return resources.cluster().collectAll(activeImports.values(), PeerOperations.IMPORTS);
     }
 
     private HandlerResponse exportVhost(ControlRequest request) {

@@ -1,6 +1,8 @@
 package io.leveret.node.control.migration;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.MigrationView;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.broker.definitions.Migration;
@@ -25,8 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class MigrationDrainCheck {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDrainCheck.class);
-    private static final String SUSPENSION_PATH = "node/migration/suspension";
-    private static final String SYNC_PATH = "node/migration/follow";
     /** Suspended migration bridges resume after this time, in case the node that suspended them has failed. */
     private static final Duration MAX_SUSPENSION = Duration.ofMinutes(2);
 
@@ -46,9 +46,9 @@ final class MigrationDrainCheck {
     }
 
     void addTo(Routes routes) {
-        routes.add("PUT", SUSPENSION_PATH, request -> suspend())
-                .add("DELETE", SUSPENSION_PATH, request -> resume())
-                .add("POST", SYNC_PATH, request -> syncDefinitions());
+        routes.add(PeerOperations.SUSPEND_MIGRATION, request -> suspend())
+                .add(PeerOperations.RESUME_MIGRATION, request -> resume())
+                .add(PeerOperations.SYNC_MIGRATION, request -> syncDefinitions());
     }
 
     private HandlerResponse syncDefinitions() {
@@ -97,11 +97,11 @@ final class MigrationDrainCheck {
         rejectIfBlocked(blockingReason(status.view(migration, false), ignoreClients));
         List<NodeName> otherNodes = resources.cluster().otherLiveNodes();
         syncDefinitions();
-        otherNodes.forEach(node -> callNode(node, "POST", SYNC_PATH));
+        otherNodes.forEach(node -> callNode(node, PeerOperations.SYNC_MIGRATION));
         long startNanos = clock.nanoTime();
         try {
             suspend();
-            otherNodes.forEach(node -> callNode(node, "PUT", SUSPENSION_PATH));
+            otherNodes.forEach(node -> callNode(node, PeerOperations.SUSPEND_MIGRATION));
             MigrationView view = confirmEmpty(migration, ignoreClients);
             if (clock.nanoTime() - startNanos > MAX_SUSPENSION.toNanos()) {
                 throw notFinished(
@@ -135,7 +135,7 @@ final class MigrationDrainCheck {
 
     private void resume(NodeName node) {
         try {
-            callNode(node, "DELETE", SUSPENSION_PATH);
+            callNode(node, PeerOperations.RESUME_MIGRATION);
         } catch (ControlApiException e) {
             LOG.warn(
                     "the bridges on {} start again within {} seconds: {}",
@@ -145,10 +145,10 @@ final class MigrationDrainCheck {
         }
     }
 
-    private void callNode(NodeName node, String method, String route) {
+    private void callNode(NodeName node, Operation<?> operation) {
         int code = resources
                 .cluster()
-                .forward(node, method, "/" + route, new byte[0])
+                .forward(node, operation.method(), operation.path(), new byte[0])
                 .status();
         if (code >= 300) {
             throw notFinished(

@@ -3,6 +3,7 @@ package io.leveret.node.control.migration;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.MigrationOperations;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.QueueDefinition;
@@ -72,12 +73,12 @@ public final class MigrationResource {
         MigrationDrainCheck drainCheck = new MigrationDrainCheck(resources, status, clock);
         status.addTo(routes);
         drainCheck.addTo(routes);
-        routes.add("POST", "migration/check", this::check)
-                .add("POST", "migration", this::start)
-                .add("GET", "migration", request -> HandlerResponse.ok(status.view(requireMigration(), false)))
-                .add("POST", "migration/drain", this::drain)
-                .add("POST", "migration/back", this::reverse)
-                .add("DELETE", "migration", request -> finish(request, status, drainCheck));
+        routes.add(MigrationOperations.CHECK, this::check)
+                .add(MigrationOperations.START, this::start)
+                .add(MigrationOperations.STATUS, request -> HandlerResponse.ok(status.view(requireMigration(), false)))
+                .add(MigrationOperations.DRAIN, this::drain)
+                .add(MigrationOperations.REVERSE, this::reverse)
+                .add(MigrationOperations.FINISH, request -> finish(request, status, drainCheck));
     }
 
     /** Data read from the source cluster. With only a definitions file, queues and listeners are MissingNodes. */

@@ -1,6 +1,7 @@
 package io.leveret.node.control.migration;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MigrationView;
 import io.leveret.model.view.MigrationView.MovingQueue;
@@ -43,9 +44,9 @@ final class MigrationStatus {
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", "node/migration", request -> HandlerResponse.ok(localLinks()))
-                .add("GET", "node/migration/connections", request -> HandlerResponse.ok(endpoints()))
-                .add("GET", "node/migration/faults", request -> HandlerResponse.ok(syncErrors()));
+        routes.add(PeerOperations.MIGRATION_LINKS, request -> HandlerResponse.ok(localLinks()))
+                .add(PeerOperations.MIGRATION_CONNECTIONS, request -> HandlerResponse.ok(endpoints()))
+                .add(PeerOperations.MIGRATION_ERRORS, request -> HandlerResponse.ok(syncErrors()));
     }
 
     private BridgeManager bridges() {
@@ -104,7 +105,8 @@ final class MigrationStatus {
                     : new RemoteBacklogScanner(migration, api, bridges().connections(), isFinalCheck)
                             .scan(() -> resources
                                     .cluster()
-                                    .collectAll(endpoints(), "/node/migration/connections", Endpoint.class));
+                                    .collectAll(
+                                            endpoints(), PeerOperations.MIGRATION_CONNECTIONS.path(), Endpoint.class));
         } catch (MigrationException e) {
             error = e.getMessage();
         }
@@ -116,7 +118,7 @@ final class MigrationStatus {
                 error,
                 rows(migration, backlog.queues(), error),
                 backlog.clients(),
-                resources.cluster().collectAll(syncErrors(), "/node/migration/faults", String.class));
+                resources.cluster().collectAll(syncErrors(), PeerOperations.MIGRATION_ERRORS));
     }
 
     /** Returns one status row per queue that is being transferred or exists in the cluster being migrated from. */
@@ -125,7 +127,7 @@ final class MigrationStatus {
         Map<List<String>, MovingQueue> links = new HashMap<>();
         resources
                 .cluster()
-                .collectAll(localLinks(), "/node/migration", MovingQueue.class)
+                .collectAll(localLinks(), PeerOperations.MIGRATION_LINKS.path(), MovingQueue.class)
                 .forEach(queue -> links.put(List.of(queue.vhost(), queue.name()), queue));
         for (Plans.Failure failure :
                 Plans.of(image, List.of(new MigrationPlanner())).failures()) {

@@ -3,7 +3,9 @@ package io.leveret.node.control.ports;
 import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.MemberView;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.model.view.UnreachablePorts.Port;
@@ -40,7 +42,6 @@ public record JoinCheck(
         PeerControlClient client,
         @Nullable TlsMaterial tls,
         NodeClock clock) {
-    static final String PATH = "node/process/unreachable-ports/joining";
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinCheck.class);
     private static final long RETRY_MILLIS = 500;
@@ -68,7 +69,8 @@ public record JoinCheck(
             // Stand in for the stopped broker, so that a refused connection indicates a firewall.
             listen(sockets, "link", self.linkPort());
             listen(sockets, "Raft", self.raftPort());
-            List<String> running = Stream.of(parse(seed, get(seed, "members").join(), MemberView[].class))
+            List<String> running = Stream.of(parse(
+                            seed, get(seed, ClusterOperations.MEMBERS.at()).join(), MemberView[].class))
                     .filter(member -> "running".equals(member.state()))
                     .map(MemberView::name)
                     .toList();
@@ -100,7 +102,7 @@ public record JoinCheck(
     }
 
     private CompletableFuture<List<String>> checkFrom(MemberAddress member) {
-        return get(member.control(), PATH + "?member=" + PercentEncoding.encode(self.toString()))
+        return get(member.control(), ProcessOperations.CHECK_JOINING_PORTS.at().with("member", self.toString()))
                 .thenApply(response -> {
                     if (response.status() == HttpServletResponse.SC_NOT_FOUND) {
                         LOG.warn(
@@ -129,8 +131,8 @@ public record JoinCheck(
         };
     }
 
-    private CompletableFuture<PeerControlResponse> get(String address, String path) {
-        return client.request(address, "GET", "/" + path, new byte[0]).toCompletableFuture();
+    private CompletableFuture<PeerControlResponse> get(String address, Call<?> call) {
+        return client.request(address, "GET", call.path(), new byte[0]).toCompletableFuture();
     }
 
     private static <T> T parse(String address, PeerControlResponse response, Class<T> type) {

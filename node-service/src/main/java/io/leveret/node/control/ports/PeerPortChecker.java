@@ -3,6 +3,7 @@ package io.leveret.node.control.ports;
 import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.model.view.UnreachablePorts.Port;
 import io.leveret.node.control.http.Json;
@@ -71,7 +72,7 @@ record PeerPortChecker(
                             .completeOnTimeout(PortProbe.TIMED_OUT, TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
         CompletableFuture<ApiResult> reply = CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> client.request(address, "GET", "/node/process", new byte[0]))
+                .thenCompose(address -> client.request(address, "GET", ProcessOperations.STATE.path(), new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(PeerPortChecker::parseResponse)
                 // A joining node holds its ports open, so its state does not explain a refused connection.

@@ -2,6 +2,7 @@ package io.leveret.node.control.ports;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
  * block for a few seconds at most. Thread-safe: concurrent callers share one in-flight check per peer.
  */
 public final class PortCheck {
-    private static final String LOCAL_CHECK_PATH = "node/process/unreachable-ports";
     private static final long PEER_TIMEOUT_SECONDS = 6;
 
     private final NodeControl node;
@@ -40,12 +40,9 @@ public final class PortCheck {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", LOCAL_CHECK_PATH, request -> HandlerResponse.ok(checkFromThisNode(peers(request))))
-                .addForOperator("GET", JoinCheck.PATH, this::checkJoiningNode)
-                .addForOperator(
-                        "GET",
-                        "node/process/unreachable-ports/all",
-                        request -> HandlerResponse.ok(checkFromAllNodes()));
+        routes.add(ProcessOperations.CHECK_PORTS, request -> HandlerResponse.ok(checkFromThisNode(peers(request))))
+                .add(ProcessOperations.CHECK_JOINING_PORTS, this::checkJoiningNode)
+                .add(ProcessOperations.CHECK_ALL_PORTS, request -> HandlerResponse.ok(checkFromAllNodes()));
     }
 
     private HandlerResponse checkJoiningNode(ControlRequest request) {
@@ -114,7 +111,8 @@ public final class PortCheck {
     /** Has a peer run the port check from its side. Returns an empty list on failure, as with releases before 1.1.0. */
     private CompletableFuture<List<UnreachablePorts>> fetchResults(MemberAddress peer) {
         return CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> client.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))
+                .thenCompose(
+                        address -> client.request(address, "GET", ProcessOperations.CHECK_PORTS.path(), new byte[0]))
                 .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> response.status() == HttpServletResponse.SC_OK
                         ? List.of(Json.convert(Json.parse(response.body()), UnreachablePorts[].class))

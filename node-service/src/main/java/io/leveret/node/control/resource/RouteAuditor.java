@@ -1,9 +1,13 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.PasswordRedactor;
+import io.leveret.model.api.Audit;
+import io.leveret.model.api.Operation;
+import io.leveret.model.control.MoveRequest;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Author;
 import io.leveret.model.timeline.TimelineEntry.Result;
+import io.leveret.model.view.DefinitionsView;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -17,10 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Records changes made through this node's control API in the timeline, the cluster's audit log. This covers all
@@ -30,6 +37,10 @@ public final class RouteAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(RouteAuditor.class);
     private static final Pattern ENTRY_ID_PATTERN = Pattern.compile("[0-9a-f-]{36}");
     private static final int MAX_STATE_BYTES = 32 << 10;
+
+    /** Maximum size of a request body that is parsed a second time to extract object names for the audit entry. */
+    private static final int MAX_BODY_BYTES = 256 << 10;
+
     private static final int NOT_FOUND = 404;
     private static final int INTERNAL_ERROR = 500;
     private static final int UNAVAILABLE = 503;
@@ -43,27 +54,43 @@ public final class RouteAuditor {
         this.routes = routes;
     }
 
-    /** Returns the routes with auditing added to those listed in {@code recorded-routes.txt}. */
+    /** Returns the routes with auditing added to those whose operation declares it. */
     public static Routes wrap(Routes routes, ResourceContext resources) {
         RouteAuditor auditor = new RouteAuditor(resources, routes);
-        Map<String, AuditedRoute> table = AuditedRoute.loadAll();
-        return routes.wrapHandlers((name, handler) -> {
-            AuditedRoute route = table.get(name);
-            return route == null || route.topic().isEmpty()
-                    ? handler
-                    : request -> route.isDryRun(name, request)
-                            ? handler.handle(request)
-                            : auditor.handle(route, handler, request);
-        });
+        return routes.wrapHandlers((operation, handler) ->
+                operation.audit() == null ? handler : request -> auditor.handle(operation, handler, request));
+    }
+
+    private static boolean isDryRun(Operation<?> operation, ControlRequest request) {
+        return operation.requestType() == MoveRequest.class
+                ? bodyField(request, "dry_run").equals(BooleanNode.TRUE)
+                : operation.requestType() == DefinitionsView.class && request.flag("dry-run");
+    }
+
+    private static JsonNode bodyField(ControlRequest request, String name) {
+        try {
+            return request.body().length > MAX_BODY_BYTES
+                    ? MissingNode.getInstance()
+                    : Json.parse(request.body()).path(name);
+        } catch (ControlApiException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private static String text(JsonNode value) {
+        if (value.isArray()) {
+            return value.values().stream().map(RouteAuditor::text).collect(Collectors.joining(", "));
+        }
+        return value.isString() ? value.stringValue() : "";
     }
 
     @SuppressWarnings("IllegalCatch") // the failure is recorded and rethrown
-    private HandlerResponse handle(AuditedRoute route, Routes.Handler handler, ControlRequest request) {
+    private HandlerResponse handle(Operation<?> operation, Routes.Handler handler, ControlRequest request) {
         ControlContext context = resources.node().context();
-        if (context == null || via(request).equals(Author.NODE)) {
+        if (context == null || via(request).equals(Author.NODE) || isDryRun(operation, request)) {
             return handler.handle(request);
         }
-        Recording recording = new Recording(route, request, context);
+        Recording recording = new Recording(operation, request, context);
         HandlerResponse response;
         try {
             response = handler.handle(request);
@@ -93,30 +120,32 @@ public final class RouteAuditor {
 
     /** Builds the audit entry for one request, from the state of the affected object before and after it. */
     private final class Recording {
-        private final AuditedRoute route;
+        private final Audit audit;
+        private final @Nullable Operation<?> getter;
         private final ControlRequest request;
         private final Timeline timeline;
         private final String localNode;
         private final Timeline.Position position;
         private final @Nullable JsonNode before;
 
-        Recording(AuditedRoute route, ControlRequest request, ControlContext context) {
-            this.route = route;
+        Recording(Operation<?> operation, ControlRequest request, ControlContext context) {
+            this.audit = Objects.requireNonNull(operation.audit());
+            this.getter = operation.auditedState();
             this.request = request;
             this.timeline = context.timeline();
             this.localNode = context.store().localNode().value();
             this.position = timeline.nextPosition();
-            this.before = route.state().equals(AuditedRoute.BODY) ? null : captureState();
+            this.before = audit.recordsBody() ? null : captureState();
         }
 
         /** Returns the JSON of the object that the request affects, or null if that object does not exist. */
         @SuppressWarnings("IllegalCatch") // a failure to read the object for auditing must not fail the request
         private @Nullable JsonNode captureState() {
-            if (route.state().isEmpty()) {
+            if (getter == null && !audit.recordsBody()) {
                 return null;
             }
             try {
-                byte[] json = route.state().equals(AuditedRoute.BODY) ? request.body() : readState();
+                byte[] json = audit.recordsBody() ? request.body() : readState();
                 return json.length > MAX_STATE_BYTES ? NOT_STORED : Json.parse(json);
             } catch (RuntimeException e) {
                 ControlApiException refusal = ControlApiException.fromException(e);
@@ -125,11 +154,11 @@ public final class RouteAuditor {
         }
 
         private byte[] readState() {
-            Routes.Match match = routes.find("GET", route.statePath(request));
+
             Map<String, String> query = Map.of("disable_stats", "true");
-            HandlerResponse response = match.handler()
+            HandlerResponse response = Objects.requireNonNull(routes.handlers().get(getter))
                     .handle(new ControlRequest(
-                            "GET", match.pathParams(), query, Map.of(), new byte[0], null, request.memory()));
+                            "GET", request.pathParams(), query, Map.of(), new byte[0], null, request.memory()));
             return Json.toBytes(Objects.requireNonNull(response.body()));
         }
 
@@ -167,9 +196,11 @@ public final class RouteAuditor {
                     ENTRY_ID_PATTERN.matcher(id).matches() ? id : timeline.newId(),
                     position.order(),
                     position.timeMillis(),
-                    isNoOp ? TimelineEntry.TRAFFIC : route.topic(),
+                    isNoOp ? TimelineEntry.TRAFFIC : audit.topic(),
                     new Author(request.author(), via(request), localNode),
-                    route.action(request, localNode),
+                    audit.describe(
+                            request.pathParams(),
+                            key -> key.equals("self") ? localNode : text(bodyField(request, key))),
                     result,
                     List.of());
         }

@@ -6,6 +6,9 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.Values;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.QueueAction;
 import io.leveret.node.cluster.discovery.AddressAnnouncement;
@@ -31,8 +34,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Client for the requests that a node sends to other nodes when it joins or leaves a cluster. Thread-safe. */
 public final class DiscoveryClient {
-    public static final String PATH = "node/process/cluster";
-    public static final String ADDRESSES_PATH = "node/process/addresses";
     /** Request timeout. Kept short, so that one frozen node does not hold up a query of all nodes. */
     private static final long TIMEOUT_SECONDS = 5;
 
@@ -81,7 +82,8 @@ public final class DiscoveryClient {
 
     private CompletableFuture<DiscoveryResponse> discover(String peer, String query) {
         return CompletableFuture.completedFuture(peer)
-                .thenCompose(address -> peers.request(address, "GET", "/" + PATH + query, new byte[0]))
+                .thenCompose(address ->
+                        peers.request(address, "GET", ProcessOperations.DISCOVER.path() + query, new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
@@ -103,7 +105,7 @@ public final class DiscoveryClient {
     /** Fetches this node's membership status as the majority sees it. Empty if the peer has no majority or is down. */
     public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
             String peer, MemberAddress self, String clusterId) {
-        String path = queryPath("standing", self, clusterId);
+        String path = queryPath(ProcessOperations.MAJORITY_REPORT, self, clusterId);
         return CompletableFuture.completedFuture(peer)
                 .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -116,7 +118,8 @@ public final class DiscoveryClient {
     /** Fetches a peer's {@link MemberControl#peerReport} about this node. Empty if the peer does not respond. */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
             String peer, MemberAddress self, String clusterId, boolean isLinearizable) {
-        String path = queryPath("opinion", self, clusterId) + (isLinearizable ? "&linearizable=true" : "");
+        String path = queryPath(ProcessOperations.PEER_REPORT, self, clusterId)
+                + (isLinearizable ? "&linearizable=true" : "");
         return CompletableFuture.completedFuture(peer)
                 .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -132,7 +135,8 @@ public final class DiscoveryClient {
             String peer, @Nullable AddressAnnouncement announcement) {
         byte[] body = announcement == null ? new byte[0] : Json.toBytes(announcement);
         return CompletableFuture.completedFuture(peer)
-                .thenCompose(address -> peers.request(address, "POST", "/" + ADDRESSES_PATH, body))
+                .thenCompose(
+                        address -> peers.request(address, "POST", ProcessOperations.EXCHANGE_ADDRESSES.path(), body))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> Optional.of(response)
                         .filter(reply -> reply.status() == HttpServletResponse.SC_OK)
@@ -141,7 +145,7 @@ public final class DiscoveryClient {
 
     /** Runs sync_queue on the given node. Completes within a few seconds, and never exceptionally. */
     public CompletableFuture<Boolean> synchronise(String peer, QueueName queue) {
-        String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
+        String path = QueueOperations.ACTION.path(queue.vhost().value(), queue.value());
         return CompletableFuture.completedFuture(peer)
                 .thenCompose(address ->
                         peers.request(address, "POST", path, Json.toBytes(Map.of("action", QueueAction.SYNC))))
@@ -149,9 +153,9 @@ public final class DiscoveryClient {
                 .handle((response, failure) -> failure == null);
     }
 
-    private static String queryPath(String endpoint, MemberAddress self, String clusterId) {
-        return PercentEncoding.path("node", "process", endpoint, self.name().value()) + "?cluster=" + clusterId
-                + "&control=" + PercentEncoding.encode(self.control());
+    private static String queryPath(Operation<?> operation, MemberAddress self, String clusterId) {
+        return operation.path(self.name().value()) + "?cluster=" + clusterId + "&control="
+                + PercentEncoding.encode(self.control());
     }
 
     private static DiscoveryResponse parseResponse(String peer, PeerControlClient.PeerControlResponse response) {

@@ -2,6 +2,7 @@ package io.leveret.node.control.timeline;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelinePage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -23,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TimelinePeers {
     private static final Logger LOG = LoggerFactory.getLogger(TimelinePeers.class);
-    private static final String PATH = "/node/timeline";
 
     private final MetadataStore store;
     private final PeerControlClient peers;
@@ -39,8 +39,8 @@ final class TimelinePeers {
     CompletableFuture<?> push(String clusterId, List<TimelineEntry> entries) {
         byte[] body = Json.toBytes(new TimelinePage(clusterId, entries, "", false));
         return CompletableFuture.allOf(store.cluster().otherLiveNodes(store.localNode()).stream()
-                .map(node ->
-                        peers.request(store.cluster(), node, "POST", PATH, body).toCompletableFuture())
+                .map(node -> peers.request(store.cluster(), node, "POST", PeerOperations.PUSH_TIMELINE.path(), body)
+                        .toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }
 
@@ -59,7 +59,8 @@ final class TimelinePeers {
     }
 
     private CompletionStage<Boolean> pull(NodeName node, Consumer<TimelinePage> pageConsumer) {
-        String path = PATH + "?after=" + PercentEncoding.encode(cursors.getOrDefault(node, ""));
+        String path =
+                PeerOperations.TIMELINE.path() + "?after=" + PercentEncoding.encode(cursors.getOrDefault(node, ""));
         return peers.request(store.cluster(), node, "GET", path, new byte[0]).thenCompose(response -> {
             if (response.status() != 200) {
                 return CompletableFuture.completedFuture(false);

@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.Window;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
@@ -297,7 +299,7 @@ public final class ClusterView {
         return query(
                 node,
                 "GET",
-                "/node/report" + query,
+                PeerOperations.REPORT.path() + query,
                 new byte[0],
                 response -> Json.MAPPER.readValue(response, NodeReport.class));
     }
@@ -357,6 +359,12 @@ public final class ClusterView {
             response.forEach(element -> items.add(Json.convert(element, type)));
         }
         return items;
+    }
+
+    public <T> List<T> collectAll(Collection<T> local, Operation<List<T>> operation) {
+        @SuppressWarnings("unchecked") // the response type of a list is that of its elements
+        Class<T> type = (Class<T>) operation.responseType();
+        return collectAll(local, operation.path(), type);
     }
 
     /** Like {@link #tryGet}, for several nodes in parallel. Nodes that time out are omitted. */

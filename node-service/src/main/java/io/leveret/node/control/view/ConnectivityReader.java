@@ -2,6 +2,7 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Determines which live nodes can reach each other, from their status reports. Methods block for a few seconds. */
 public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
-    private static final String UNREACHABLE_PORTS_PATH = "/node/process/unreachable-ports";
 
     /** The inter-node protocols needed for replication and voting. Only their ports count towards a partition. */
     private static final Set<String> ESSENTIAL_PROTOCOLS = Set.of("link", "Raft");
@@ -94,7 +94,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     /** Has each node probe its peers' ports. The result is sorted, so that all nodes report the same cause. */
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
-        String path = UNREACHABLE_PORTS_PATH + "?peers="
+        String path = ProcessOperations.CHECK_PORTS.path() + "?peers="
                 + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
         for (NodeName node : nodes) {
             probes.put(node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::parseLinks));

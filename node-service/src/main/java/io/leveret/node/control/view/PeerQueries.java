@@ -2,6 +2,7 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.PeerControlClient.PeerControlResponse;
 import io.leveret.node.control.spi.ControlContext;
@@ -26,8 +27,7 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
 
     /** Tries each connected node in turn as a relay. A node that cannot reach the target refuses immediately. */
     private CompletableFuture<byte @Nullable []> relay(NodeName target, String method, String path, byte[] body) {
-        String relayPath =
-                PercentEncoding.path("node", "relay", target.value()) + "?path=" + PercentEncoding.encode(path);
+        String relayPath = PeerOperations.RELAY_GET.path(target.value()) + "?path=" + PercentEncoding.encode(path);
         CompletableFuture<byte @Nullable []> result = CompletableFuture.completedFuture(null);
         for (NodeName relay :
                 context.store().cluster().otherLiveNodes(context.store().localNode())) {

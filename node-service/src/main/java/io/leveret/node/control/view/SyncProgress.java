@@ -3,6 +3,7 @@ package io.leveret.node.control.view;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -44,7 +45,7 @@ public final class SyncProgress {
                 ? ""
                 : "?vhost=" + PercentEncoding.encode(selection.vhost().value());
         boolean isLocalLeader = leaders.remove(cluster.context().store().localNode());
-        cluster.tryGetAll(leaders, "/node/mirrors" + vhost)
+        cluster.tryGetAll(leaders, PeerOperations.LAGGING_MIRRORS.path() + vhost)
                 .values()
                 .forEach(response ->
                         response.forEach(element -> add(byQueue, Json.convert(element, QueueProgress.class))));

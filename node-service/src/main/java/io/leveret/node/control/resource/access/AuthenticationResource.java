@@ -2,6 +2,8 @@ package io.leveret.node.control.resource.access;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.LocalOperations;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.definition.UserDefinition;
@@ -47,12 +49,12 @@ public final class AuthenticationResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "authenticate", this::authenticate)
-                .add("GET", "users/{user}/rights", this::getInternalUser)
-                .addForOperator("POST", "explain-login", this::explain)
-                .add("GET", "auth-chain", this::listChain)
-                .add("GET", "auth-backends", request -> HandlerResponse.ok(backendsOfAllNodes()))
-                .add("GET", "node/auth-backends", request -> HandlerResponse.ok(localBackends()));
+        routes.add(AuthOperations.AUTHENTICATE, this::authenticate)
+                .add(AuthOperations.INTERNAL_USER, this::getInternalUser)
+                .add(AuthOperations.EXPLAIN, this::explain)
+                .add(AuthOperations.CHAIN, this::listChain)
+                .add(AuthOperations.BACKENDS, request -> HandlerResponse.ok(backendsOfAllNodes()))
+                .add(LocalOperations.AUTH_BACKENDS, request -> HandlerResponse.ok(localBackends()));
     }
 
     private Authenticator authenticator() {
@@ -115,7 +117,7 @@ public final class AuthenticationResource {
     }
 
     private HandlerResponse getInternalUser(ControlRequest request) {
-        Login login = new Login(UserResource.name(request.pathParam("user")));
+        Login login = new Login(UserResource.name(request.pathParam("name")));
         DefinitionsImage image = resources.cluster().image().definitions();
         if (image.user(login.user()) == null) {
             throw ControlApiException.notFound();
@@ -201,7 +203,7 @@ public final class AuthenticationResource {
     private CompletionStage<List<AuthBackendView>> backendsOf(NodeName node, ClusterImage image) {
         return resources
                 .peers()
-                .request(image, node, "GET", "/node/auth-backends", new byte[0])
+                .request(image, node, "GET", LocalOperations.AUTH_BACKENDS.path(), new byte[0])
                 .thenApply(response -> response.status() == NOT_FOUND // older releases lack this route
                         ? List.<AuthBackendView>of()
                         : List.of(Json.convert(Json.parse(response.body()), AuthBackendView[].class)))

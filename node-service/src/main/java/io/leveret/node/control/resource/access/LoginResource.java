@@ -1,7 +1,9 @@
 package io.leveret.node.control.resource.access;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation;
 import io.leveret.model.view.LoginAttemptsView;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.control.http.ControlApiException;
@@ -22,14 +24,17 @@ public final class LoginResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "auth/attempts/{node}", request -> dispatch(request, "", lister(LoginAttempts::protocols)))
+        routes.add(
+                        AuthOperations.ATTEMPTS,
+                        request -> dispatch(request, AuthOperations.ATTEMPTS, lister(LoginAttempts::protocols)))
                 .add(
-                        "GET",
-                        "auth/attempts/{node}/source",
-                        request -> dispatch(request, "/source", lister(LoginAttempts::sources)))
-                .add("DELETE", "auth/attempts/{node}", request -> dispatch(request, "", LoginResource::reset))
-                .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
-                .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
+                        AuthOperations.SOURCES,
+                        request -> dispatch(request, AuthOperations.SOURCES, lister(LoginAttempts::sources)))
+                .add(
+                        AuthOperations.RESET_ATTEMPTS,
+                        request -> dispatch(request, AuthOperations.RESET_ATTEMPTS, LoginResource::reset))
+                .add(LocalOperations.TRACK_LOGINS, request -> trackSources(true))
+                .add(LocalOperations.UNTRACK_LOGINS, request -> trackSources(false));
     }
 
     private HandlerResponse trackSources(boolean isEnabled) {
@@ -50,7 +55,7 @@ public final class LoginResource {
 
     /** Handles the request locally, or forwards it to the node named in the path. */
     private HandlerResponse dispatch(
-            ControlRequest request, String suffix, Function<LoginAttempts, HandlerResponse> handler) {
+            ControlRequest request, Operation<?> operation, Function<LoginAttempts, HandlerResponse> handler) {
         NodeName node = new NodeName(request.pathParam("node"));
         ControlContext context = resources.context();
         if (node.equals(context.store().localNode())) {
@@ -59,8 +64,7 @@ public final class LoginResource {
         if (!context.store().cluster().isLive(node)) {
             throw ControlApiException.notFound();
         }
-        String path = PercentEncoding.path("auth", "attempts", node.value()) + suffix;
-        return resources.cluster().forward(node, request.method(), path, new byte[0]);
+        return resources.cluster().forward(node, operation.method(), operation.path(node.value()), new byte[0]);
     }
 
     private static LoginAttemptsView view(LoginAttempts.Row row) {

@@ -3,6 +3,9 @@ package io.leveret.node.control.resource.access;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PermissionOperations;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.TopicPermissionDefinition;
@@ -28,19 +31,19 @@ public final class PermissionResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "permissions", request -> HandlerResponse.ok(listAll(image())))
-                .add("GET", "permissions/{vhost}/{user}", this::get)
-                .add("PUT", "permissions/{vhost}/{user}", this::put)
-                .add("DELETE", "permissions/{vhost}/{user}", this::delete)
-                .add("GET", "vhosts/{vhost}/permissions", this::listInVhost)
-                .add("GET", "users/{user}/permissions", this::listForUser)
-                .add("GET", "topic-permissions", request -> HandlerResponse.ok(listAllTopics(image())))
-                .add("GET", "topic-permissions/{vhost}/{user}", this::getTopics)
-                .add("PUT", "topic-permissions/{vhost}/{user}", this::putTopic)
-                .add("DELETE", "topic-permissions/{vhost}/{user}", this::deleteTopics)
-                .add("DELETE", "topic-permissions/{vhost}/{user}/{exchange}", this::deleteTopic)
-                .add("GET", "vhosts/{vhost}/topic-permissions", this::listTopicsInVhost)
-                .add("GET", "users/{user}/topic-permissions", this::listTopicsForUser);
+        routes.add(PermissionOperations.LIST, request -> HandlerResponse.ok(listAll(image())))
+                .add(PermissionOperations.GET, this::get)
+                .add(PermissionOperations.SET, this::put)
+                .add(PermissionOperations.CLEAR, this::delete)
+                .add(VhostOperations.PERMISSIONS, this::listInVhost)
+                .add(UserOperations.PERMISSIONS, this::listForUser)
+                .add(PermissionOperations.LIST_TOPICS, request -> HandlerResponse.ok(listAllTopics(image())))
+                .add(PermissionOperations.GET_TOPICS, this::getTopics)
+                .add(PermissionOperations.SET_TOPIC, this::putTopic)
+                .add(PermissionOperations.CLEAR_TOPICS, this::deleteTopics)
+                .add(PermissionOperations.CLEAR_TOPIC, this::deleteTopic)
+                .add(VhostOperations.TOPIC_PERMISSIONS, this::listTopicsInVhost)
+                .add(UserOperations.TOPIC_PERMISSIONS, this::listTopicsForUser);
     }
 
     private DefinitionsImage image() {
@@ -96,7 +99,7 @@ public final class PermissionResource {
     }
 
     private UserName requireUser(ControlRequest request, DefinitionsImage image) {
-        UserName user = UserResource.name(request.pathParam("user"));
+        UserName user = UserResource.name(request.pathParam("name"));
         if (image.user(user) == null) {
             throw ControlApiException.notFound();
         }

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.access;
 
 import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
+import io.leveret.model.api.UserOperations;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
@@ -36,16 +37,16 @@ public final class UserResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "users", this::listAll)
-                .add("GET", "users/without-permissions", this::listWithoutPermissions)
-                .add("POST", "users/bulk-delete", this::bulkDelete)
-                .add("GET", "users/{user}", this::get)
-                .add("PUT", "users/{user}", this::put)
-                .add("DELETE", "users/{user}", this::delete)
-                .add("GET", "user-limits", this::allLimits)
-                .add("GET", "user-limits/{user}", this::limitsOfUser)
-                .add("PUT", "user-limits/{user}/{limit}", this::putLimit)
-                .add("DELETE", "user-limits/{user}/{limit}", this::deleteLimit);
+        routes.add(UserOperations.LIST, this::listAll)
+                .add(UserOperations.WITHOUT_PERMISSIONS, this::listWithoutPermissions)
+                .add(UserOperations.BULK_DELETE, this::bulkDelete)
+                .add(UserOperations.GET, this::get)
+                .add(UserOperations.SAVE, this::put)
+                .add(UserOperations.DELETE, this::delete)
+                .add(UserOperations.ALL_LIMITS, this::allLimits)
+                .add(UserOperations.LIMITS, this::limitsOfUser)
+                .add(UserOperations.SET_LIMIT, this::putLimit)
+                .add(UserOperations.CLEAR_LIMIT, this::deleteLimit);
     }
 
     static UserName name(String name) {
@@ -82,7 +83,7 @@ public final class UserResource {
 
     private HandlerResponse get(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserDefinition user = image.user(name(request.pathParam("user")));
+        UserDefinition user = image.user(name(request.pathParam("name")));
         if (user == null) {
             throw ControlApiException.notFound();
         }
@@ -112,7 +113,7 @@ public final class UserResource {
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
         UserDefinition user = parseUser(
-                requireUnprotected(request, request.pathParam("user")),
+                requireUnprotected(request, request.pathParam("name")),
                 body,
                 algorithm,
                 resources.context().randomness());
@@ -181,7 +182,7 @@ public final class UserResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        UserName user = requireUnprotected(request, request.pathParam("user"));
+        UserName user = requireUnprotected(request, request.pathParam("name"));
         return resources.submitAndRespond(request, new DefinitionChange.DeleteUser(user));
     }
 
@@ -212,7 +213,7 @@ public final class UserResource {
 
     private HandlerResponse limitsOfUser(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserName user = name(request.pathParam("user"));
+        UserName user = name(request.pathParam("name"));
         if (image.user(user) == null) {
             throw ControlApiException.notFound();
         }
@@ -222,7 +223,7 @@ public final class UserResource {
 
     private HandlerResponse putLimit(ControlRequest request) {
         JsonNode value = request.requiredField("value");
-        UserName user = name(request.pathParam("user"));
+        UserName user = name(request.pathParam("name"));
         if (!Limits.USER_LIMIT_NAMES.contains(request.pathParam("limit"))) {
             throw ControlApiException.badRequest(
                     "Unrecognised terms [{<<\"" + request.pathParam("limit") + "\">>," + value + "}] in user-limits");
@@ -242,7 +243,7 @@ public final class UserResource {
     private HandlerResponse deleteLimit(ControlRequest request) {
         resources.submit(
                 request,
-                new DefinitionChange.SetUserLimit(name(request.pathParam("user")), request.pathParam("limit"), null));
+                new DefinitionChange.SetUserLimit(name(request.pathParam("name")), request.pathParam("limit"), null));
         return HandlerResponse.noContent();
     }
 }

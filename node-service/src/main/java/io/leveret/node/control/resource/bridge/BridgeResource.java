@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource.bridge;
 
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.control.http.HandlerResponse;
@@ -20,10 +22,9 @@ public final class BridgeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "bridges", request -> HandlerResponse.ok(clusterSummaries()))
+        routes.add(BridgeOperations.SUMMARIES, request -> HandlerResponse.ok(clusterSummaries()))
                 .add(
-                        "GET",
-                        "node/bridges",
+                        PeerOperations.BRIDGES,
                         request ->
                                 HandlerResponse.ok(resources.context().bridges().summaries()));
     }
@@ -33,7 +34,7 @@ public final class BridgeResource {
         // Query other nodes only if a shovel or link is defined, so that a hung node cannot delay the overview.
         List<BridgeSummary> summaries = new ArrayList<>(
                 bridges.hasPlannedBridges()
-                        ? resources.cluster().collectAll(bridges.summaries(), "/node/bridges", BridgeSummary.class)
+                        ? resources.cluster().collectAll(bridges.summaries(), PeerOperations.BRIDGES)
                         : bridges.summaries());
         bridges.unplannedKinds().forEach(kind -> summaries.add(new BridgeSummary(kind.lowerCaseName(), 1, 1, 0)));
         Map<String, BridgeSummary> byKind = new LinkedHashMap<>();

@@ -1,8 +1,9 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.federation.FederationLink;
@@ -33,10 +34,10 @@ public final class FederationResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "federation-links", request -> HandlerResponse.ok(listLinks(vhost -> true)))
-                .add("GET", "federation-links/{vhost}", this::listInVhost)
-                .add("GET", "node/federation-links", request -> HandlerResponse.ok(localLinks()))
-                .add("POST", "federation-links/{vhost}/{link}/restart", this::restart);
+        routes.add(BridgeOperations.LINKS, request -> HandlerResponse.ok(listLinks(vhost -> true)))
+                .add(BridgeOperations.LINKS_IN_VHOST, this::listInVhost)
+                .add(PeerOperations.LINKS, request -> HandlerResponse.ok(localLinks()))
+                .add(BridgeOperations.RESTART_LINK, this::restart);
     }
 
     private BridgeManager bridges() {
@@ -73,8 +74,7 @@ public final class FederationResource {
         if (plans.byTask().isEmpty()) {
             return links;
         }
-        List<FederationLinkView> running =
-                cluster.collectAll(localLinks(), "/node/federation-links", FederationLinkView.class);
+        List<FederationLinkView> running = cluster.collectAll(localLinks(), PeerOperations.LINKS);
         Map<String, FederationLinkView> byId = running.stream()
                 .collect(Collectors.toMap(FederationLinkView::id, link -> link, (first, second) -> first));
         plans.byTask().forEach((task, plan) -> {
@@ -89,7 +89,7 @@ public final class FederationResource {
 
     private HandlerResponse restart(ControlRequest request) {
         VhostName vhost = request.vhost();
-        String id = request.pathParam("link");
+        String id = request.pathParam("name");
         FederationLinkView link = listLinks(vhost::equals).stream()
                 .filter(view -> view.id().equals(id) && view.node() != null)
                 .findFirst()
@@ -98,11 +98,7 @@ public final class FederationResource {
         if (!owner.equals(resources.store().localNode())) {
             return resources
                     .cluster()
-                    .forward(
-                            owner,
-                            "POST",
-                            PercentEncoding.path("federation-links", vhost.value(), id, "restart"),
-                            new byte[0]);
+                    .forward(owner, "POST", BridgeOperations.RESTART_LINK.path(vhost.value(), id), new byte[0]);
         }
         for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
             if (FederationReport.id(bridge.task()).equals(id)

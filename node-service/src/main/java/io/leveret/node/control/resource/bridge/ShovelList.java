@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.ShovelView;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
@@ -63,7 +64,7 @@ public final class ShovelList {
         ClusterImage image = resources.cluster().image();
         Map<Key, ShovelView> dynamicShovels = new HashMap<>();
         Map<Key, ShovelView> staticShovels = new TreeMap<>();
-        for (ShovelView shovel : resources.cluster().collectAll(localShovels(), "/node/shovels", ShovelView.class)) {
+        for (ShovelView shovel : resources.cluster().collectAll(localShovels(), PeerOperations.SHOVELS)) {
             (shovel.definedIn() == null ? dynamicShovels : staticShovels)
                     .merge(Key.of(shovel), shovel, (first, second) -> first.node() == null ? second : first);
         }

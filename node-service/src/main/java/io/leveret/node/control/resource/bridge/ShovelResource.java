@@ -1,8 +1,9 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.shovel.ShovelPlanner;
 import io.leveret.node.bridge.shovel.StaticShovelPlanner;
@@ -24,10 +25,10 @@ public final class ShovelResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "shovels", request -> HandlerResponse.ok(shovels.list(vhost -> true)))
-                .add("GET", "shovels/{vhost}", this::listInVhost)
-                .add("GET", "node/shovels", request -> HandlerResponse.ok(shovels.localShovels()))
-                .add("POST", "shovels/{vhost}/{shovel}/restart", this::restart);
+        routes.add(BridgeOperations.SHOVELS, request -> HandlerResponse.ok(shovels.list(vhost -> true)))
+                .add(BridgeOperations.SHOVELS_IN_VHOST, this::listInVhost)
+                .add(PeerOperations.SHOVELS, request -> HandlerResponse.ok(shovels.localShovels()))
+                .add(BridgeOperations.RESTART_SHOVEL, this::restart);
     }
 
     private BridgeManager bridges() {
@@ -42,7 +43,7 @@ public final class ShovelResource {
 
     private HandlerResponse restart(ControlRequest request) {
         VhostName vhost = request.vhost();
-        String name = request.pathParam("shovel");
+        String name = request.pathParam("name");
         String dynamicTask = ShovelPlanner.taskName(vhost, name);
         String task = bridges().owner(dynamicTask) == null ? StaticShovelPlanner.taskName(vhost, name) : dynamicTask;
         NodeName owner = bridges().owner(task);
@@ -52,11 +53,7 @@ public final class ShovelResource {
         if (!owner.equals(resources.store().localNode())) {
             return resources
                     .cluster()
-                    .forward(
-                            owner,
-                            "POST",
-                            PercentEncoding.path("shovels", vhost.value(), name, "restart"),
-                            new byte[0]);
+                    .forward(owner, "POST", BridgeOperations.RESTART_SHOVEL.path(vhost.value(), name), new byte[0]);
         }
         if (!Await.result(bridges().restart(task))) {
             throw ControlApiException.notFound();

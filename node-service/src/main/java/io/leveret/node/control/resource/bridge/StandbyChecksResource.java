@@ -1,9 +1,10 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.StandbyOperations;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
@@ -31,12 +32,11 @@ public final class StandbyChecksResource {
 
     public void addTo(Routes routes) {
         routes.add(
-                        "GET",
-                        "node/standby/sightings",
+                        PeerOperations.STANDBY_REMOTE_STATUS,
                         request -> HandlerResponse.ok(
                                 resources.context().pairManager().remoteStatuses()))
-                .add("POST", "standby/{vhost}/verify", this::verify)
-                .add("POST", "standby/{vhost}/forget", this::forgetPair);
+                .add(StandbyOperations.VERIFY, this::verify)
+                .add(StandbyOperations.FORGET, this::forgetPair);
     }
 
     private HandlerResponse verify(ControlRequest request) {
@@ -55,7 +55,7 @@ public final class StandbyChecksResource {
         }
         resources.requireFeature(Feature.STANDBY_VERIFY);
         return new RequestForwarder(resources.cluster())
-                .handleOrForward(owner, request, PercentEncoding.path("standby", vhost.value(), "verify"), () -> {
+                .handleOrForward(owner, request, StandbyOperations.VERIFY.path(vhost.value()), () -> {
                     try {
                         return HandlerResponse.ok(resources
                                 .requireWritable()

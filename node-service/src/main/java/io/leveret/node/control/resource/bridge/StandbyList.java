@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.ShovelView;
 import io.leveret.model.view.StandbyView;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -33,13 +34,13 @@ record StandbyList(ResourceContext resources) {
         ReplicationLinks links = resources.context().links();
         List<StandbyView> reported =
                 vhosts.stream().anyMatch(vhost -> image.role(vhost) == VhostReplicationState.Role.PASSIVE)
-                        ? resources.cluster().collectAll(links.localStatus(), "/node/standby", StandbyView.class)
+                        ? resources.cluster().collectAll(links.localStatus(), PeerOperations.STANDBY)
                         : List.of();
         Map<String, Long> setAside = vhosts.isEmpty()
                 ? Map.of()
                 : resources
                         .cluster()
-                        .collectAll(localSetAsideCounts(), "/node/standby-set-aside", SetAsideCount.class)
+                        .collectAll(localSetAsideCounts(), PeerOperations.STANDBY_SET_ASIDE.path(), SetAsideCount.class)
                         .stream()
                         .collect(Collectors.toMap(SetAsideCount::vhost, SetAsideCount::messages, Long::sum));
         return vhosts.stream()
@@ -70,7 +71,7 @@ record StandbyList(ResourceContext resources) {
                 .cluster()
                 .collectAll(
                         resources.context().pairManager().remoteStatuses(),
-                        "/node/standby/sightings",
+                        PeerOperations.STANDBY_REMOTE_STATUS.path(),
                         RemoteClusterStatus.class);
         return vhosts.stream()
                 .map(view -> view.link() == null ? RemoteClusterStatus.addToView(view, remotes) : view)

@@ -1,8 +1,9 @@
 package io.leveret.node.control.resource.bridge;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.StandbyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -33,21 +34,19 @@ public final class StandbyResource {
 
     public void addTo(Routes routes) {
         routes.add(
-                        "GET",
-                        "standby",
+                        StandbyOperations.LIST,
                         request -> HandlerResponse.ok(standbys.listWithFollowers(vhost -> true).stream()
                                 .map(StandbyView::withoutQueues)
                                 .toList()))
-                .add("GET", "standby/{vhost}", request -> HandlerResponse.ok(requireStatus(request.vhost())))
+                .add(StandbyOperations.GET, request -> HandlerResponse.ok(requireStatus(request.vhost())))
                 .add(
-                        "GET",
-                        "node/standby",
+                        PeerOperations.STANDBY,
                         request ->
                                 HandlerResponse.ok(resources.context().links().localStatus()))
-                .add("GET", "node/standby-set-aside", request -> HandlerResponse.ok(standbys.localSetAsideCounts()))
-                .add("PUT", "standby/{vhost}", this::follow)
-                .add("POST", "standby/{vhost}/promote", this::promote)
-                .add("POST", "standby/{vhost}/switchover", this::switchOver);
+                .add(PeerOperations.STANDBY_SET_ASIDE, request -> HandlerResponse.ok(standbys.localSetAsideCounts()))
+                .add(StandbyOperations.FOLLOW, this::follow)
+                .add(StandbyOperations.PROMOTE, this::promote)
+                .add(StandbyOperations.SWITCH_OVER, this::switchOver);
     }
 
     private StandbyView requireStatus(VhostName vhost) {
@@ -113,7 +112,7 @@ public final class StandbyResource {
                     "vhost '" + vhost + "' is not passive here. Run the switchover on the passive cluster");
         }
         return new RequestForwarder(resources.cluster())
-                .handleOrForward(owner, request, PercentEncoding.path("standby", vhost.value(), "switchover"), () -> {
+                .handleOrForward(owner, request, StandbyOperations.SWITCH_OVER.path(vhost.value()), () -> {
                     try {
                         resources.requireWritable().links().switchOver(vhost, reverseUris);
                         return HandlerResponse.noContent();

@@ -2,8 +2,8 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -52,9 +52,9 @@ public final class BackupResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "backup/{vhost}/{queue}/read", request -> withQueue(request, this::read))
-                .add("POST", "backup/{vhost}/{queue}/restore", request -> withQueue(request, this::restore))
-                .add("POST", "backup/{vhost}/{queue}/write", this::write);
+        routes.add(MessageOperations.BACKUP_READ, request -> withQueue(request, this::read))
+                .add(MessageOperations.BACKUP_RESTORE, request -> withQueue(request, this::restore))
+                .add(MessageOperations.BACKUP_WRITE, this::write);
     }
 
     /** A page of messages. {@code next} is the cursor with which to request the next page, or null after the last. */
@@ -90,15 +90,12 @@ public final class BackupResource {
         return new ControlApiException(GONE, "gone", "the queue no longer exists");
     }
 
-    /** Forwards the request to the queue's leader, with {@code action} ending the URL. Null if this node leads. */
-    private @Nullable HandlerResponse forwardToLeader(
-            ControlRequest request, QueuePlacement queue, String action, byte[] body) {
+    /** Forwards the request to the queue's leader. Null if this node leads. */
+    private @Nullable HandlerResponse forwardToLeader(QueuePlacement queue, String path, byte[] body) {
         NodeName leader = queue.leader();
         if (leader == null) {
             throw ControlApiException.unavailable("it has no leader");
         }
-        String path =
-                PercentEncoding.path("backup", request.pathParam("vhost"), request.pathParam("queue")) + "/" + action;
         if (leader.equals(resources.store().localNode())) {
             return null;
         }
@@ -124,7 +121,10 @@ public final class BackupResource {
             throw queueGone();
         }
         HandlerResponse forwarded = forwardToLeader(
-                request, queue, offset == null ? "read" : "read?offset=" + offset, Json.toBytes(cursor));
+                queue,
+                MessageOperations.BACKUP_READ.at(request.pathParams()).path()
+                        + (offset == null ? "" : "?offset=" + offset),
+                Json.toBytes(cursor));
         if (forwarded != null) {
             return forwarded;
         }
@@ -179,7 +179,8 @@ public final class BackupResource {
             long restore, long first, @Nullable List<BackupMessage> messages) {}
 
     private HandlerResponse restore(ControlRequest request, QueuePlacement queue) {
-        HandlerResponse forwarded = forwardToLeader(request, queue, "restore", request.body());
+        HandlerResponse forwarded = forwardToLeader(
+                queue, MessageOperations.BACKUP_RESTORE.at(request.pathParams()).path(), request.body());
         if (forwarded != null) {
             return forwarded;
         }

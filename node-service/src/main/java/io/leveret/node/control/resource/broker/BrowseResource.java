@@ -1,7 +1,8 @@
 package io.leveret.node.control.resource.broker;
 
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.definition.QueueDefinition;
@@ -54,9 +55,9 @@ public final class BrowseResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "queues/{vhost}/{queue}/browse", this::browse)
-                .add("GET", "queues/{vhost}/{queue}/messages/{id}", this::getMessage)
-                .add("GET", "queues/{vhost}/{queue}/messages/{id}/body", this::getBody);
+        routes.add(MessageOperations.BROWSE, this::browse)
+                .add(MessageOperations.GET, this::getMessage)
+                .add(MessageOperations.BODY, this::getBody);
     }
 
     /** Parses the field {@code filter} of a request, or returns null if it is absent. */
@@ -80,7 +81,7 @@ public final class BrowseResource {
                 number("count", body.path("count").asString("0"), MessageQuery.MAX_COUNT),
                 number("truncate", body.path("truncate").asString("0"), MessageQuery.MAX_TRUNCATE));
         long responseBytes = (long) query.count() * (query.truncate() + MessageScan.MESSAGE_OVERHEAD);
-        return onLeader(request, name, "/browse", responseBytes, queue -> {
+        return onLeader(request, name, MessageOperations.BROWSE.at(request.pathParams()), responseBytes, queue -> {
             MessageIdFormat ids = new MessageIdFormat(queue.incarnation());
             String after = query.after();
             String until = query.until();
@@ -114,7 +115,8 @@ public final class BrowseResource {
     private HandlerResponse getMessage(ControlRequest request) {
         QueueName name = authorize(request);
         int truncate = number("truncate", request.query().getOrDefault("truncate", "0"), MessageQuery.MAX_TRUNCATE);
-        return onLeader(request, name, messagePath(request) + "?truncate=" + truncate, truncate, queue -> {
+        Call<?> call = MessageOperations.GET.at(request.pathParams()).with("truncate", String.valueOf(truncate));
+        return onLeader(request, name, call, truncate, queue -> {
             MessageQuery query = MessageQuery.of(MessageFilter.ALL, 1).withTruncate(truncate);
             List<BrowsedMessage> found = new MessageScan(reader(queue), queue, query, request.memory(), clock)
                     .run(Range.of(messageId(request, queue)))
@@ -130,7 +132,8 @@ public final class BrowseResource {
     private HandlerResponse getBody(ControlRequest request) {
         QueueName name = authorize(request);
         int offset = number("offset", request.query().getOrDefault("offset", "0"), Integer.MAX_VALUE);
-        return onLeader(request, name, messagePath(request) + "/body?offset=" + offset, PART_BYTES, queue -> {
+        Call<?> call = MessageOperations.BODY.at(request.pathParams()).with("offset", String.valueOf(offset));
+        return onLeader(request, name, call, PART_BYTES, queue -> {
             MessageId id = messageId(request, queue);
             QueueReader reader = reader(queue);
             List<Entry> entries =
@@ -163,13 +166,12 @@ public final class BrowseResource {
     /**
      * Runs the handler if this node leads the queue, and otherwise forwards the request.
      *
-     * @param suffix the path and query after the queue's name
      * @param responseBytes the expected size of a forwarded response
      */
     private HandlerResponse onLeader(
             ControlRequest request,
             QueueName name,
-            String suffix,
+            Call<?> call,
             long responseBytes,
             Function<QueuePlacement, Object> handler) {
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
@@ -183,17 +185,12 @@ public final class BrowseResource {
                 && !request.memory().tryReserve(Math.min(responseBytes, MessageScan.MAX_RESPONSE_BYTES))) {
             throw MessageScan.outOfMemory();
         }
-        String path = PercentEncoding.path("queues", name.vhost().value(), name.value()) + suffix;
         return forwarder.handleOrForward(
-                forwarder.requireLeader(queue), request, path, () -> HandlerResponse.ok(handler.apply(queue)));
+                forwarder.requireLeader(queue), request, call.path(), () -> HandlerResponse.ok(handler.apply(queue)));
     }
 
     private QueueReader reader(QueuePlacement queue) {
         return resources.context().replicas().reader(queue);
-    }
-
-    private static String messagePath(ControlRequest request) {
-        return PercentEncoding.path("messages", request.pathParam("id"));
     }
 
     private static MessageId messageId(ControlRequest request, QueuePlacement queue) {

@@ -3,6 +3,9 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.QueueNames;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
@@ -40,17 +43,21 @@ public final class ConnectionResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "connections", request -> HandlerResponse.ok(listWithSamples(request, this::connections)))
-                .add("GET", "connections/{connection}", this::getConnection)
-                .add("DELETE", "connections/{connection}", this::close)
-                .add("GET", "connections/{connection}/channels", this::channelsOfConnection)
-                .add("GET", "vhosts/{vhost}/connections", this::connectionsOfVhost)
-                .add("GET", "vhosts/{vhost}/channels", this::channelsOfVhost)
-                .add("GET", "channels", request -> HandlerResponse.ok(listWithSamples(request, this::channels)))
-                .add("GET", "channels/{channel}", this::getChannel)
-                .add("GET", "consumers", request -> HandlerResponse.ok(consumers()))
-                .add("GET", "consumers/{vhost}", this::consumersOfVhost)
-                .add("DELETE", "node/connections/{connection}", this::closeLocal);
+        routes.add(
+                        ConnectionOperations.LIST,
+                        request -> HandlerResponse.ok(listWithSamples(request, this::connections)))
+                .add(ConnectionOperations.GET, this::getConnection)
+                .add(ConnectionOperations.CLOSE, this::close)
+                .add(ConnectionOperations.CHANNELS_OF, this::channelsOfConnection)
+                .add(VhostOperations.CONNECTIONS, this::connectionsOfVhost)
+                .add(VhostOperations.CHANNELS, this::channelsOfVhost)
+                .add(
+                        ConnectionOperations.CHANNELS,
+                        request -> HandlerResponse.ok(listWithSamples(request, this::channels)))
+                .add(ConnectionOperations.CHANNEL, this::getChannel)
+                .add(ConnectionOperations.CONSUMERS, request -> HandlerResponse.ok(consumers()))
+                .add(ConnectionOperations.CONSUMERS_IN_VHOST, this::consumersOfVhost)
+                .add(PeerOperations.CLOSE_CONNECTION, this::closeLocal);
     }
 
     /** Lists objects with their metric history, unless a first pass without history finds too many objects. */
@@ -66,7 +73,7 @@ public final class ConnectionResource {
     }
 
     private ConnectionView requireConnection(ControlRequest request) {
-        String name = request.pathParam("connection");
+        String name = request.pathParam("name");
         return connections(Selection.ALL.withSamples(request)).stream()
                 .filter(connection -> connection.name().equals(name))
                 .findFirst()
@@ -101,7 +108,7 @@ public final class ConnectionResource {
                 .forward(
                         new NodeName(connection.node()),
                         "DELETE",
-                        PercentEncoding.path("node", "connections", connection.name()) + "?reason="
+                        PeerOperations.CLOSE_CONNECTION.path(connection.name()) + "?reason="
                                 + PercentEncoding.encode(reason),
                         new byte[0]);
     }
@@ -110,7 +117,7 @@ public final class ConnectionResource {
         boolean isClosed = resources
                 .context()
                 .connections()
-                .close(request.pathParam("connection"), request.query().getOrDefault("reason", DEFAULT_REASON));
+                .close(request.pathParam("name"), request.query().getOrDefault("reason", DEFAULT_REASON));
         if (!isClosed) {
             throw ControlApiException.notFound();
         }
@@ -149,7 +156,7 @@ public final class ConnectionResource {
     }
 
     private HandlerResponse getChannel(ControlRequest request) {
-        String name = request.pathParam("channel");
+        String name = request.pathParam("name");
         ClusterView cluster = resources.cluster();
         List<NodeReport> reports =
                 cluster.reports(Set.of(Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
@@ -179,7 +186,7 @@ public final class ConnectionResource {
     private HandlerResponse channelsOfConnection(ControlRequest request) {
         requireConnection(request);
         return HandlerResponse.ok(channels(Selection.ALL).stream()
-                .filter(channel -> channel.connection().name().equals(request.pathParam("connection")))
+                .filter(channel -> channel.connection().name().equals(request.pathParam("name")))
                 .toList());
     }
 

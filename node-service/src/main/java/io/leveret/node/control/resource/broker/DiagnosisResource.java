@@ -1,6 +1,8 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.DiagnosedQueue;
@@ -23,7 +25,6 @@ import java.util.stream.Collectors;
 
 /** Lists the queues that have a diagnosis. Each node diagnoses the queues that it leads. */
 public final class DiagnosisResource {
-    private static final String NODE_PATH = "node/queue-list/diagnoses";
 
     private final ResourceContext resources;
 
@@ -35,8 +36,8 @@ public final class DiagnosisResource {
     record NodeDiagnoses(String node, DiagnosisList list) {}
 
     public void addTo(Routes routes) {
-        routes.add("POST", "queue-list/diagnoses", request -> HandlerResponse.ok(list(query(request))))
-                .add("POST", NODE_PATH, request -> HandlerResponse.ok(localList(query(request))));
+        routes.add(QueueOperations.DIAGNOSE, request -> HandlerResponse.ok(list(query(request))))
+                .add(PeerOperations.DIAGNOSES, request -> HandlerResponse.ok(localList(query(request))));
     }
 
     private static DiagnosisQuery query(ControlRequest request) {
@@ -46,8 +47,8 @@ public final class DiagnosisResource {
 
     private DiagnosisList list(DiagnosisQuery query) {
         ClusterView cluster = resources.cluster();
-        List<NodeDiagnoses> responses =
-                cluster.queryAllBlocking(() -> localList(query), "/" + NODE_PATH, query, NodeDiagnoses.class);
+        List<NodeDiagnoses> responses = cluster.queryAllBlocking(
+                () -> localList(query), PeerOperations.DIAGNOSES.path(), query, NodeDiagnoses.class);
         Set<String> responded = responses.stream().map(NodeDiagnoses::node).collect(Collectors.toSet());
         ClusterImage image = resources.store().cluster();
         DiagnosisList all = DiagnosisList.unknown(image.nodes().keySet().stream()

@@ -4,6 +4,9 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.QueueNames;
 import io.leveret.model.definition.BindingDefinition;
@@ -57,27 +60,23 @@ public final class ExchangeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "exchanges", this::listAll)
-                .add("GET", "exchanges/{vhost}", this::listInVhost)
-                .add("GET", "exchanges/{vhost}/{exchange}", this::get)
-                .add("PUT", "exchanges/{vhost}/{exchange}", this::declare)
-                .add("DELETE", "exchanges/{vhost}/{exchange}", this::delete)
-                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source", this::bindingsFrom)
-                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source/page", this::bindingsPage)
-                .add("GET", "exchanges/{vhost}/{exchange}/bindings/destination", this::bindingsToExchange)
-                .add("GET", "queues/{vhost}/{queue}/bindings", this::bindingsToQueue)
-                .add("GET", "bindings", this::allBindings)
-                .add("GET", "bindings/{vhost}", this::bindingsOfVhost);
-        addBindingRoutes(routes, "q", Kind.QUEUE);
-        addBindingRoutes(routes, "e", Kind.EXCHANGE);
-    }
-
-    private void addBindingRoutes(Routes routes, String kindSegment, Kind kind) {
-        String path = "bindings/{vhost}/e/{exchange}/" + kindSegment + "/{destination}";
-        routes.add("GET", path, request -> HandlerResponse.ok(bindingsBetween(request, kind, binding -> true)))
-                .add("POST", path, request -> bind(request, kind))
-                .add("GET", path + "/{key}", request -> HandlerResponse.ok(requireBinding(request, kind)))
-                .add("DELETE", path + "/{key}", request -> unbind(request, kind));
+        routes.add(ExchangeOperations.LIST, this::listAll)
+                .add(ExchangeOperations.LIST_IN_VHOST, this::listInVhost)
+                .add(ExchangeOperations.GET, this::get)
+                .add(ExchangeOperations.DECLARE, this::declare)
+                .add(ExchangeOperations.DELETE, this::delete)
+                .add(ExchangeOperations.BINDINGS_FROM, this::bindingsFrom)
+                .add(ExchangeOperations.BINDINGS_PAGE, this::bindingsPage)
+                .add(ExchangeOperations.BINDINGS_TO, this::bindingsToExchange)
+                .add(QueueOperations.BINDINGS, this::bindingsToQueue)
+                .add(BindingOperations.LIST, this::allBindings)
+                .add(BindingOperations.LIST_IN_VHOST, this::bindingsOfVhost)
+                .add(
+                        BindingOperations.LIST_BETWEEN,
+                        request -> HandlerResponse.ok(bindingsBetween(request, binding -> true)))
+                .add(BindingOperations.BIND, this::bind)
+                .add(BindingOperations.GET, request -> HandlerResponse.ok(requireBinding(request)))
+                .add(BindingOperations.UNBIND, this::unbind);
     }
 
     private static ExchangeName name(VhostName vhost, String segment) {
@@ -90,7 +89,7 @@ public final class ExchangeResource {
     }
 
     static ExchangeName name(ControlRequest request) {
-        return name(request.vhost(), request.pathParam("exchange"));
+        return name(request.vhost(), request.pathParam("name"));
     }
 
     private HandlerResponse listAll(ControlRequest request) {
@@ -303,11 +302,11 @@ public final class ExchangeResource {
                 BindingView.propertiesKey(binding.bindingKey(), binding.arguments()));
     }
 
-    private List<BindingView> bindingsBetween(ControlRequest request, Kind kind, Predicate<BindingView> filter) {
+    private List<BindingView> bindingsBetween(ControlRequest request, Predicate<BindingView> filter) {
         VhostName vhost = request.vhost();
         DefinitionsImage image = resources.requireVhost(vhost).definitions();
-        ExchangeName source = name(vhost, request.pathParam("exchange"));
-        Destination destination = destination(request, kind);
+        ExchangeName source = source(request);
+        Destination destination = destination(request);
         return views(
                         image,
                         vhost,
@@ -318,42 +317,51 @@ public final class ExchangeResource {
                 .toList();
     }
 
-    private static Destination destination(ControlRequest request, Kind kind) {
-        String segment = request.pathParam("destination");
-        return new Destination(kind, kind == Kind.EXCHANGE && segment.equals(DEFAULT_EXCHANGE_ALIAS) ? "" : segment);
+    private static ExchangeName source(ControlRequest request) {
+        return name(request.vhost(), request.pathParam("source"));
     }
 
-    private BindingView requireBinding(ControlRequest request, Kind kind) {
-        return bindingsBetween(request, kind, view -> view.isNamedBy(request.pathParam("key"))).stream()
+    private static Kind kind(ControlRequest request) {
+        return request.pathParam("kind").equals("q") ? Kind.QUEUE : Kind.EXCHANGE;
+    }
+
+    private static Destination destination(ControlRequest request) {
+        String segment = request.pathParam("destination");
+        return new Destination(
+                kind(request), kind(request) == Kind.EXCHANGE && segment.equals(DEFAULT_EXCHANGE_ALIAS) ? "" : segment);
+    }
+
+    private BindingView requireBinding(ControlRequest request) {
+        return bindingsBetween(request, view -> view.isNamedBy(request.pathParam("key"))).stream()
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
 
-    private void checkAccess(ControlRequest request, Kind kind, String bindingKey) {
+    private void checkAccess(ControlRequest request, String bindingKey) {
         PermissionChecker permissions = resources.permissions(request);
         VhostName vhost = request.vhost();
-        ExchangeName source = name(vhost, request.pathParam("exchange"));
-        if (kind == Kind.QUEUE) {
+        ExchangeName source = source(request);
+        if (kind(request) == Kind.QUEUE) {
             permissions.checkBind(new QueueName(vhost, request.pathParam("destination")), source, bindingKey);
         } else {
             permissions.checkBind(name(vhost, request.pathParam("destination")), source, bindingKey);
         }
     }
 
-    private HandlerResponse bind(ControlRequest request, Kind kind) {
+    private HandlerResponse bind(ControlRequest request) {
         JsonNode body = request.json();
         String key = ShortString.checked("routing_key", asString(body.path("routing_key")));
-        checkAccess(request, kind, key);
+        checkAccess(request, key);
         Map<String, Object> arguments = Json.toMap(body.path("arguments"));
-        String source = name(request.vhost(), request.pathParam("exchange")).value();
-        String destination = destination(request, kind).name();
+        String source = source(request).value();
+        String destination = destination(request).name();
         var vhost = resources.vhost(request, request.vhost());
         boolean exists = resources
                 .store()
                 .image()
-                .hasBinding(new BindingDefinition(name(request), destination(request, kind), key, arguments));
+                .hasBinding(new BindingDefinition(source(request), destination(request), key, arguments));
         Await.result(
-                kind == Kind.QUEUE
+                kind(request) == Kind.QUEUE
                         ? vhost.bindQueue(destination, source, key, arguments, NO_OWNER)
                         : vhost.bindExchange(destination, source, key, arguments));
         // RabbitMQ form-encodes the Location header, so a space becomes "+" rather than "%20".
@@ -369,12 +377,12 @@ public final class ExchangeResource {
                 : value.isString() ? value.stringValue() : value.toString();
     }
 
-    private HandlerResponse unbind(ControlRequest request, Kind kind) {
-        BindingView binding = requireBinding(request, kind);
-        checkAccess(request, kind, binding.routingKey());
+    private HandlerResponse unbind(ControlRequest request) {
+        BindingView binding = requireBinding(request);
+        checkAccess(request, binding.routingKey());
         var vhost = resources.vhost(request, request.vhost());
         Await.result(
-                kind == Kind.QUEUE
+                kind(request) == Kind.QUEUE
                         ? vhost.unbindQueue(
                                 binding.destination(),
                                 binding.source(),

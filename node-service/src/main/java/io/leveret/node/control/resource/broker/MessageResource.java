@@ -6,6 +6,9 @@ import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.PublishAnswer;
 import io.leveret.model.view.FetchedMessage;
@@ -64,9 +67,9 @@ public final class MessageResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "exchanges/{vhost}/{exchange}/publish", this::publish)
-                .add("POST", "queues/{vhost}/{queue}/get", this::fetch)
-                .add("GET", "aliveness-test/{vhost}", this::testAliveness);
+        routes.add(ExchangeOperations.PUBLISH, this::publish)
+                .add(MessageOperations.FETCH, this::fetch)
+                .add(HealthOperations.ALIVENESS, this::testAliveness);
     }
 
     private HandlerResponse publish(ControlRequest request) {

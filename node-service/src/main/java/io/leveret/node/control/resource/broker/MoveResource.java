@@ -6,6 +6,8 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.Values;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
@@ -64,19 +66,17 @@ public final class MoveResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "queues/{vhost}/{queue}/moves", this::start)
-                .add("POST", "queues/{vhost}/{queue}/extended-moves", this::start)
+        routes.add(MessageOperations.MOVE, this::start)
+                .add(MessageOperations.EXTENDED_MOVE, this::start)
                 .add(
-                        "GET",
-                        "queues/{vhost}/{queue}/moves",
+                        MessageOperations.MOVES,
                         request -> HandlerResponse.ok(listMoves(request, new RequestForwarder(resources.cluster()))))
-                .add("DELETE", "queues/{vhost}/{queue}/moves", this::cancel)
+                .add(MessageOperations.CANCEL_MOVE, this::cancel)
                 .add(
-                        "GET",
-                        "node/moves/{vhost}/{queue}",
+                        PeerOperations.MOVES,
                         request ->
                                 HandlerResponse.ok(resources.context().moves().movesFrom(readableQueue(request))))
-                .add("DELETE", "node/moves/{vhost}/{queue}", this::cancelLocally);
+                .add(PeerOperations.CANCEL_MOVE, this::cancelLocally);
     }
 
     private QueueName readableQueue(ControlRequest request) {
@@ -103,8 +103,8 @@ public final class MoveResource {
         if (error != null) {
             throw ControlApiException.badRequest(error);
         }
-        String path = PercentEncoding.path(
-                        "queues", request.pathParam("vhost"), request.pathParam("queue"), spec.controlRoute())
+        String path = MessageOperations.move(request.pathParam("vhost"), request.pathParam("name"), spec)
+                        .path()
                 + (author == null
                         ? ""
                         : "?" + AUTHOR + "="
@@ -288,6 +288,6 @@ public final class MoveResource {
     }
 
     private static String localPath(ControlRequest request) {
-        return PercentEncoding.path("node", "moves", request.pathParam("vhost"), request.pathParam("queue"));
+        return PeerOperations.MOVES.path(request.pathParam("vhost"), request.pathParam("name"));
     }
 }

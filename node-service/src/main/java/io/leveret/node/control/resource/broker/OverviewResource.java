@@ -3,6 +3,9 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.NodeName;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.ListenerView;
@@ -52,9 +55,9 @@ public final class OverviewResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "overview", this::overview)
-                .add("GET", "nodes", request -> HandlerResponse.ok(nodes(request)))
-                .add("GET", "nodes/{node}", this::node);
+        routes.add(ClusterOperations.OVERVIEW, this::overview)
+                .add(NodeOperations.LIST, request -> HandlerResponse.ok(nodes(request)))
+                .add(NodeOperations.GET, this::node);
     }
 
     /** Returns the overview. Totals cover all vhosts for monitoring users and administrators, else the user's own. */
@@ -179,7 +182,7 @@ public final class OverviewResource {
 
     /** Returns the listeners of all nodes that respond. */
     public static List<ListenerView> listeners(ClusterView cluster) {
-        return cluster.collectAll(cluster.context().listeners().openListeners(), "/node/listeners", ListenerView.class);
+        return cluster.collectAll(cluster.context().listeners().openListeners(), LocalOperations.LISTENERS);
     }
 
     private List<NodeView> nodes(ControlRequest request) {
@@ -231,7 +234,7 @@ public final class OverviewResource {
 
     private HandlerResponse node(ControlRequest request) {
         return HandlerResponse.ok(nodes(request).stream()
-                .filter(node -> node.name().equals(request.pathParam("node")))
+                .filter(node -> node.name().equals(request.pathParam("name")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound));
     }

@@ -2,6 +2,8 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.ParameterOperations;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
@@ -43,18 +45,18 @@ public final class ParameterResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "parameters", request -> HandlerResponse.ok(list(image(), parameter -> true)))
-                .add("GET", "parameters/{component}", this::listByComponent)
-                .add("GET", "parameters/{component}/{vhost}", this::listInVhost)
-                .add("GET", "parameters/{component}/{vhost}/{name}", this::get)
-                .add("PUT", "parameters/{component}/{vhost}/{name}", this::put)
-                .add("DELETE", "parameters/{component}/{vhost}/{name}", this::delete)
-                .add("GET", "global-parameters", request -> HandlerResponse.ok(globals(image())))
-                .add("GET", "global-parameters/{name}", this::getGlobal)
-                .add("PUT", "global-parameters/{name}", this::putGlobal)
-                .add("DELETE", "global-parameters/{name}", this::deleteGlobal)
-                .add("GET", "cluster-name", request -> HandlerResponse.ok(new NamedView(clusterName(image()))))
-                .add("PUT", "cluster-name", this::putClusterName);
+        routes.add(ParameterOperations.LIST, request -> HandlerResponse.ok(list(image(), parameter -> true)))
+                .add(ParameterOperations.LIST_OF_COMPONENT, this::listByComponent)
+                .add(ParameterOperations.LIST_IN_VHOST, this::listInVhost)
+                .add(ParameterOperations.GET, this::get)
+                .add(ParameterOperations.SET, this::put)
+                .add(ParameterOperations.CLEAR, this::delete)
+                .add(ParameterOperations.LIST_GLOBAL, request -> HandlerResponse.ok(globals(image())))
+                .add(ParameterOperations.GET_GLOBAL, this::getGlobal)
+                .add(ParameterOperations.SET_GLOBAL, this::putGlobal)
+                .add(ParameterOperations.CLEAR_GLOBAL, this::deleteGlobal)
+                .add(ClusterOperations.GET_NAME, request -> HandlerResponse.ok(new NamedView(clusterName(image()))))
+                .add(ClusterOperations.SET_NAME, this::putClusterName);
     }
 
     private DefinitionsImage image() {

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -33,8 +34,7 @@ public final class PauseResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("PUT", "queues/{vhost}/{queue}/pause", this::pause)
-                .add("PUT", "queues/{vhost}/{queue}/resume", this::resume);
+        routes.add(QueueOperations.PAUSE, this::pause).add(QueueOperations.RESUME, this::resume);
     }
 
     private HandlerResponse pause(ControlRequest request) {

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.DelayedRetry;
@@ -43,38 +44,37 @@ public final class PolicyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "policies/usage", this::usage);
-        addPolicyRoutes(routes, "policies", DefinitionsImage::policies, false);
-        addPolicyRoutes(routes, "operator-policies", DefinitionsImage::operatorPolicies, true);
+        routes.add(PolicyOperations.USAGE, this::usage);
+        addPolicyRoutes(routes, PolicyOperations.POLICIES, DefinitionsImage::policies, false);
+        addPolicyRoutes(routes, PolicyOperations.OPERATOR, DefinitionsImage::operatorPolicies, true);
     }
 
     private void addPolicyRoutes(
             Routes routes,
-            String path,
+            PolicyOperations operations,
             BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> lookup,
             boolean isOperator) {
-        routes.add("GET", path, request -> {
+        routes.add(operations.list, request -> {
                     DefinitionsImage image = resources.cluster().image().definitions();
                     return HandlerResponse.ok(image.vhosts().keySet().stream()
                             .flatMap(vhost -> lookup.apply(image, vhost).values().stream())
                             .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
-                .add("GET", path + "/{vhost}", request -> {
+                .add(operations.listInVhost, request -> {
                     DefinitionsImage image =
                             resources.requireVhost(request.vhost()).definitions();
                     return HandlerResponse.ok(lookup.apply(image, request.vhost()).values().stream()
                             .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
-                .add("GET", path + "/{vhost}/{policy}", request -> get(request, lookup))
-                .add("PUT", path + "/{vhost}/{policy}", request -> put(request, isOperator))
+                .add(operations.get, request -> get(request, lookup))
+                .add(operations.save, request -> put(request, isOperator))
                 .add(
-                        "DELETE",
-                        path + "/{vhost}/{policy}",
+                        operations.delete,
                         request -> resources.submitAndRespond(request, deleteChange(request, isOperator)))
-                .add("POST", path + "/preview", request -> preview(request, isOperator))
-                .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
+                .add(operations.preview, request -> preview(request, isOperator))
+                .add(operations.previewDeletion, request -> previewDeletion(request, isOperator));
     }
 
     /** Returns a policy's JSON form for a definitions export, without the error field that the API adds. */
@@ -101,7 +101,7 @@ public final class PolicyResource {
             ControlRequest request,
             BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> lookup) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        PolicyDefinition policy = lookup.apply(image, request.vhost()).get(request.pathParam("policy"));
+        PolicyDefinition policy = lookup.apply(image, request.vhost()).get(request.pathParam("name"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
@@ -113,7 +113,7 @@ public final class PolicyResource {
         if (resources.cluster().image().definitions().vhost(vhost) == null) {
             throw ControlApiException.vhostNotFound();
         }
-        PolicyDefinition policy = parse(vhost, request.pathParam("policy"), request.json(), isOperator);
+        PolicyDefinition policy = parse(vhost, request.pathParam("name"), request.json(), isOperator);
         if (DelayedRetry.needsFeatureFlag(policy)) {
             resources.requireFeature(Feature.DELAYED_RETRY);
         }
@@ -129,8 +129,8 @@ public final class PolicyResource {
 
     private static DefinitionChange deleteChange(ControlRequest request, boolean isOperator) {
         return isOperator
-                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(), request.pathParam("policy"))
-                : new DefinitionChange.DeletePolicy(request.vhost(), request.pathParam("policy"));
+                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(), request.pathParam("name"))
+                : new DefinitionChange.DeletePolicy(request.vhost(), request.pathParam("name"));
     }
 
     /** Parses a policy from a request or definitions file, and rejects it if it is invalid. */
@@ -216,7 +216,7 @@ public final class PolicyResource {
         VhostName vhost = request.vhost();
         ClusterImage before = resources.requireVhost(vhost);
         PolicyDefinition policy =
-                policies(before.definitions(), vhost, isOperator).get(request.pathParam("policy"));
+                policies(before.definitions(), vhost, isOperator).get(request.pathParam("name"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }

@@ -2,6 +2,8 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
 import io.leveret.model.control.QueueSample;
@@ -46,24 +48,20 @@ public final class QueueListResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "queue-list/groups", request -> groups())
+        routes.add(QueueOperations.GROUPS, request -> groups())
                 .add(
-                        "GET",
-                        "queue-list/values/{measure}",
+                        QueueOperations.VALUES,
                         request -> HandlerResponse.ok(values(resources.cluster(), measure(request))))
-                .add("POST", "queue-list/rows", this::rows)
-                .add("GET", "queue-list/samples", request -> HandlerResponse.ok(samples(resources.cluster())))
+                .add(QueueOperations.ROWS, this::rows)
+                .add(QueueOperations.SAMPLES, request -> HandlerResponse.ok(samples(resources.cluster())))
                 .add(
-                        "POST",
-                        "node/queue-list/samples",
+                        PeerOperations.QUEUE_SAMPLES,
                         request -> HandlerResponse.ok(Await.result(localSamples(resources.cluster()))))
                 .add(
-                        "POST",
-                        "node/queue-list/values/{measure}",
+                        PeerOperations.QUEUE_VALUES,
                         request -> HandlerResponse.ok(Await.result(localValues(resources.cluster(), measure(request)))))
                 .add(
-                        "POST",
-                        "node/queue-list/rows",
+                        PeerOperations.QUEUE_ROWS,
                         request -> HandlerResponse.ok(Await.result(localReport(resources.cluster(), names(request)))));
     }
 
@@ -100,7 +98,7 @@ public final class QueueListResource {
     }
 
     static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
-        return cluster.queryAll(localReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class);
+        return cluster.queryAll(localReport(cluster, names), PeerOperations.QUEUE_ROWS.path(), names, NodeReport.class);
     }
 
     private static CompletableFuture<NodeReport> localReport(ClusterView cluster, QueueNames names) {
@@ -129,7 +127,7 @@ public final class QueueListResource {
 
     /** Returns one metric for all queues, from recent samples. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
-        String path = "/node/queue-list/values/" + measure.word();
+        String path = PeerOperations.QUEUE_VALUES.path(measure.word());
         if (measure == QueueMeasure.DIAGNOSIS) {
             return merge(cluster.queryAllBlocking(
                     () -> DiagnosisResource.localRanks(cluster.context()), path, Map.of(), QueueValues.class));
@@ -166,7 +164,11 @@ public final class QueueListResource {
     private static List<QueueSample> samples(ClusterView cluster) {
         return busiest(
                 cluster
-                        .queryAll(localSamples(cluster), "/node/queue-list/samples", Map.of(), QueueSample[].class)
+                        .queryAll(
+                                localSamples(cluster),
+                                PeerOperations.QUEUE_SAMPLES.path(),
+                                Map.of(),
+                                QueueSample[].class)
                         .stream()
                         .flatMap(Arrays::stream));
     }

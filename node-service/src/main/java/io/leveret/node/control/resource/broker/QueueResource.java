@@ -1,9 +1,12 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ConsumerView;
@@ -57,24 +60,24 @@ public final class QueueResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "queues", this::listAll)
-                .add("GET", "queues/{vhost}", this::listInVhost)
-                .add("GET", "queues/{vhost}/{queue}", this::get)
-                .add("PUT", "queues/{vhost}/{queue}", this::declare)
-                .add("DELETE", "queues/{vhost}/{queue}", this::delete)
-                .add("DELETE", "queues/{vhost}/{queue}/contents", this::purge)
-                .add("POST", "queues/{vhost}/{queue}/actions", this::runAction)
-                .add("GET", "queues/{vhost}/{queue}/trace", this::trace)
-                .add("GET", "node/mirrors", this::laggingMirrors)
-                .add("GET", "node/mirrors/{vhost}/{queue}", this::localMirrors);
+        routes.add(QueueOperations.LIST, this::listAll)
+                .add(QueueOperations.LIST_IN_VHOST, this::listInVhost)
+                .add(QueueOperations.GET, this::get)
+                .add(QueueOperations.DECLARE, this::declare)
+                .add(QueueOperations.DELETE, this::delete)
+                .add(QueueOperations.PURGE, this::purge)
+                .add(QueueOperations.ACTION, this::runAction)
+                .add(MessageOperations.TRACE, this::trace)
+                .add(PeerOperations.LAGGING_MIRRORS, this::laggingMirrors)
+                .add(PeerOperations.MIRRORS, this::localMirrors);
     }
 
     public static QueueName name(ControlRequest request) {
         try {
-            return new QueueName(request.vhost(), request.pathParam("queue"));
+            return new QueueName(request.vhost(), request.pathParam("name"));
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("queue should be less than 255 bytes, actually was "
-                    + request.pathParam("queue").length() + "\n");
+                    + request.pathParam("name").length() + "\n");
         }
     }
 
@@ -150,8 +153,8 @@ public final class QueueResource {
             return Await.result(cluster.context().replicas().mirrorProgress(name));
         }
         Map<NodeName, MirrorProgress> byNode = new HashMap<>();
-        JsonNode response = cluster.tryGet(
-                leader, PercentEncoding.path("node", "mirrors", name.vhost().value(), name.value()));
+        JsonNode response =
+                cluster.tryGet(leader, PeerOperations.MIRRORS.path(name.vhost().value(), name.value()));
         if (response != null) {
             response.properties()
                     .forEach(entry -> byNode.put(
@@ -211,7 +214,7 @@ public final class QueueResource {
         return cluster.forward(
                 new NodeName(node),
                 "PUT",
-                PercentEncoding.path("queues", name.vhost().value(), name.value()),
+                QueueOperations.DECLARE.path(name.vhost().value(), name.value()),
                 request.body());
     }
 
@@ -306,7 +309,7 @@ public final class QueueResource {
             throw ControlApiException.badRequest(
                     "quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
         }
-        return atLeader(request, "actions", leaders -> {
+        return atLeader(request, QueueOperations.ACTION, leaders -> {
             Await.result(action.equals(QueueAction.SYNC) ? leaders.synchronise(name) : leaders.cancelSync(name));
             return HandlerResponse.noContent();
         });
@@ -314,12 +317,14 @@ public final class QueueResource {
 
     private HandlerResponse trace(ControlRequest request) {
         return atLeader(
-                request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
+                request,
+                MessageOperations.TRACE,
+                leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
     /** Runs the handler if this node leads the queue, or else forwards the request to the leader's node. */
     private HandlerResponse atLeader(
-            ControlRequest request, String suffix, Function<LocalLeaders, HandlerResponse> handler) {
+            ControlRequest request, Operation<?> operation, Function<LocalLeaders, HandlerResponse> handler) {
         QueueName name = name(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -333,10 +338,7 @@ public final class QueueResource {
         }
         if (!leader.equals(cluster.context().store().localNode())) {
             return cluster.forward(
-                    leader,
-                    request.method(),
-                    PercentEncoding.path("queues", name.vhost().value(), name.value(), suffix),
-                    request.body());
+                    leader, request.method(), operation.path(name.vhost().value(), name.value()), request.body());
         }
         return handler.apply(cluster.context().replicas());
     }

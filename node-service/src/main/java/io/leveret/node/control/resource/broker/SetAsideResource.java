@@ -1,7 +1,9 @@
 package io.leveret.node.control.resource.broker;
 
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.SetAsideSummary;
 import io.leveret.model.view.SetAsideView;
@@ -43,9 +45,9 @@ public final class SetAsideResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "node/process/set-aside", request -> HandlerResponse.ok(views(resources)))
-                .addForOperator("DELETE", "node/process/set-aside/{id}", this::discard)
-                .addForOperator("POST", "node/set-aside/{id}/restore", this::restore);
+        routes.add(ProcessOperations.SET_ASIDE, request -> HandlerResponse.ok(views(resources)))
+                .add(ProcessOperations.DISCARD_SET_ASIDE, this::discard)
+                .add(LocalOperations.RESTORE_SET_ASIDE, this::restore);
     }
 
     public static SetAsideView view(SetAsideQueue entry) {
@@ -191,8 +193,8 @@ public final class SetAsideResource {
         boolean isDelayed = original != null
                 && original.type().holdsUntilDue()
                 && original.name().equals(queue.queue());
-        String path = PercentEncoding.path(
-                "backup", queue.queue().vhost().value(), queue.queue().value(), "restore");
+        String path = MessageOperations.BACKUP_RESTORE.path(
+                queue.queue().vhost().value(), queue.queue().value());
         // Only the first body's size matters, because a message that must be split is always alone in its batch.
         int bodyBytes = messages.isEmpty() ? 0 : messages.get(0).message().body().length;
         for (int offset = 0; ; offset += PART_BYTES) {

@@ -1,7 +1,7 @@
 package io.leveret.node.control.resource.broker;
 
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.view.TailedMessage;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.RecentMessages;
@@ -29,7 +29,7 @@ public final class TailResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "queues/{vhost}/{queue}/tail", this::tail);
+        routes.add(MessageOperations.TAIL, this::tail);
     }
 
     private HandlerResponse tail(ControlRequest request) {
@@ -39,7 +39,7 @@ public final class TailResource {
         QueuePlacement queue = forwarder.requireQueue(name);
         // Open the queue only to reject exclusive queues, which only the owning connection may read.
         Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NO_OWNER));
-        String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "tail");
+        String path = MessageOperations.TAIL.path(request.pathParam("vhost"), request.pathParam("name"));
         return forwarder.handleOrForward(
                 forwarder.requireLeader(queue), request, path, () -> tailLocally(request, queue));
     }

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.Topology;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -24,7 +25,7 @@ public final class TopologyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "topology/{vhost}", this::topology);
+        routes.add(ExchangeOperations.TOPOLOGY, this::topology);
     }
 
     private HandlerResponse topology(ControlRequest request) {

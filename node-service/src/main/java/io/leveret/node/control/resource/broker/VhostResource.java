@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.QueueType;
@@ -52,16 +53,16 @@ public final class VhostResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "vhosts", this::listAll)
-                .add("GET", "vhosts/{vhost}", this::get)
-                .add("PUT", "vhosts/{vhost}", this::put)
-                .add("DELETE", "vhosts/{vhost}", this::delete)
-                .add("POST", "vhosts/{vhost}/deletion/protection", request -> setProtection(request, true))
-                .add("DELETE", "vhosts/{vhost}/deletion/protection", request -> setProtection(request, false))
-                .add("GET", "vhost-limits", this::allLimits)
-                .add("GET", "vhost-limits/{vhost}", this::limitsOfVhost)
-                .add("PUT", "vhost-limits/{vhost}/{limit}", this::putLimit)
-                .add("DELETE", "vhost-limits/{vhost}/{limit}", this::deleteLimit);
+        routes.add(VhostOperations.LIST, this::listAll)
+                .add(VhostOperations.GET, this::get)
+                .add(VhostOperations.SAVE, this::put)
+                .add(VhostOperations.DELETE, this::delete)
+                .add(VhostOperations.PROTECT, request -> setProtection(request, true))
+                .add(VhostOperations.UNPROTECT, request -> setProtection(request, false))
+                .add(VhostOperations.ALL_LIMITS, this::allLimits)
+                .add(VhostOperations.LIMITS, this::limitsOfVhost)
+                .add(VhostOperations.SET_LIMIT, this::putLimit)
+                .add(VhostOperations.CLEAR_LIMIT, this::deleteLimit);
     }
 
     private List<NodeReport> reports(ControlRequest request, ClusterView cluster, Selection selection) {

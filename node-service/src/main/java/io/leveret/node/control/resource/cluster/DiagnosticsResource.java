@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Values;
+import io.leveret.model.api.LocalOperations;
 import io.leveret.model.settings.LocalHost;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.control.http.ControlApiException;
@@ -38,18 +39,17 @@ public final class DiagnosticsResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "node/log", request -> HandlerResponse.ok(slice(request, NodeLog.recentLines())))
-                .addForOperator("PUT", "node/log/level", DiagnosticsResource::setLevel)
-                .addForOperator("POST", "node/log/rotate", request -> rotate())
-                .addForOperator("GET", "node/events", this::events)
-                .addForOperator(
-                        "GET",
-                        "node/settings",
+        routes.add(LocalOperations.LOG, request -> HandlerResponse.ok(slice(request, NodeLog.recentLines())))
+                .add(LocalOperations.SET_LOG_LEVEL, DiagnosticsResource::setLevel)
+                .add(LocalOperations.ROTATE_LOG, request -> rotate())
+                .add(LocalOperations.EVENTS, this::events)
+                .add(
+                        LocalOperations.SETTINGS,
                         request -> HandlerResponse.ok(resources.context().settings()))
-                .addForOperator("GET", "node/runtime", request -> runtime())
-                .addForOperator("GET", "node/threads", request -> HandlerResponse.ok(ThreadSample.sampleAll()))
-                .addForOperator("GET", "node/interfaces", request -> interfaces())
-                .addForOperator("GET", "node/resolver", request -> resolver());
+                .add(LocalOperations.RUNTIME, request -> runtime())
+                .add(LocalOperations.THREADS, request -> HandlerResponse.ok(ThreadSample.sampleAll()))
+                .add(LocalOperations.INTERFACES, request -> interfaces())
+                .add(LocalOperations.RESOLVER, request -> resolver());
     }
 
     private static <T> RecentItems.Slice<T> slice(ControlRequest request, RecentItems<T> recentItems) {

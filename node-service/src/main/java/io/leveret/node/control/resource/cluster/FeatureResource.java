@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource.cluster;
 
+import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.view.FeatureView;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
@@ -44,7 +45,7 @@ public final class FeatureResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "feature-flags", this::list).add("PUT", "feature-flags/{flag}/enable", this::enable);
+        routes.add(ClusterOperations.LIST_FEATURES, this::list).add(ClusterOperations.ENABLE_FEATURE, this::enable);
     }
 
     private static FeatureView feature(String name, String description) {
@@ -63,7 +64,7 @@ public final class FeatureResource {
     }
 
     private HandlerResponse enable(ControlRequest request) {
-        String name = request.pathParam("flag");
+        String name = request.pathParam("name");
         for (Feature feature : Feature.values()) {
             if (feature.flag().equals(name)) {
                 resources.requireFeature(feature);

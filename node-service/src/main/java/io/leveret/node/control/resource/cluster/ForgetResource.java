@@ -2,6 +2,8 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -34,22 +36,17 @@ public final class ForgetResource {
 
     public void addTo(Routes routes) {
         routes.add(
-                        "GET",
-                        "nodes/{node}/only-copies",
+                        NodeOperations.ONLY_COPIES,
                         request -> toResponse(AtRiskQueue.of(requireMember(request), nodeName(request))))
-                .add("DELETE", "nodes/{node}", this::forgetNode)
+                .add(NodeOperations.FORGET, this::forgetNode)
                 .add(
-                        "GET",
-                        "node/process/members/{node}/only-copies",
+                        ProcessOperations.ONLY_COPIES,
                         request -> NodeResource.mapErrors(() -> toResponse(storedAtRisk(request))))
-                .add(
-                        "DELETE",
-                        "node/process/members/{node}",
-                        request -> NodeResource.mapErrors(() -> forgetOffline(request)));
+                .add(ProcessOperations.FORGET, request -> NodeResource.mapErrors(() -> forgetOffline(request)));
     }
 
     private static NodeName nodeName(ControlRequest request) {
-        return new NodeName(request.pathParam("node"));
+        return new NodeName(request.pathParam("name"));
     }
 
     private ClusterImage requireMember(ControlRequest request) {

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.cluster;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.HealthOperations;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -56,18 +57,15 @@ public final class HealthResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "healthchecks/node", whileServing(request -> checkNode(localName())))
-                .add("GET", "healthchecks/node/{node}", whileServing(request -> checkNode(request.pathParam("node"))))
-                .add("GET", "health/checks/alarms", whileServing(request -> alarms()))
-                .add("GET", "health/checks/local-alarms", whileServing(request -> checkLocalAlarms()))
-                .add(
-                        "GET",
-                        "health/checks/quorum-queues-without-elected-leaders",
-                        whileServing(this::checkQuorumLeaders))
-                .add("GET", "health/checks/certificate-expiration/{within}/{unit}", this::checkCertificates)
-                .add("GET", "health/checks/network-partitions", request -> checkNetworkPartitions())
-                .add("GET", "health/checks/node-is-mirror-sync-critical", request -> checkMirrorSyncCritical())
-                .add("GET", "health/checks/node-is-quorum-critical", request -> checkQuorumCritical());
+        routes.add(HealthOperations.LOCAL_NODE, whileServing(request -> checkNode(localName())))
+                .add(HealthOperations.NAMED_NODE, whileServing(request -> checkNode(request.pathParam("name"))))
+                .add(HealthOperations.ALARMS, whileServing(request -> alarms()))
+                .add(HealthOperations.LOCAL_ALARMS, whileServing(request -> checkLocalAlarms()))
+                .add(HealthOperations.QUORUM_LEADERS, whileServing(this::checkQuorumLeaders))
+                .add(HealthOperations.CERTIFICATES, this::checkCertificates)
+                .add(HealthOperations.PARTITIONS, request -> checkNetworkPartitions())
+                .add(HealthOperations.MIRROR_SYNC_CRITICAL, request -> checkMirrorSyncCritical())
+                .add(HealthOperations.QUORUM_CRITICAL, request -> checkQuorumCritical());
     }
 
     private Routes.Handler whileServing(Routes.Handler check) {

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Await;
@@ -23,7 +24,7 @@ public final class LeaderResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("PUT", "queues/{vhost}/{queue}/leader", this::move);
+        routes.add(QueueOperations.MOVE_LEADER, this::move);
     }
 
     private HandlerResponse move(ControlRequest request) {

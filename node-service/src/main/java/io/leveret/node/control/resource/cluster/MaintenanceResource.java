@@ -3,6 +3,9 @@ package io.leveret.node.control.resource.cluster;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.Values;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.control.SyncRequest;
@@ -43,7 +46,6 @@ import org.jspecify.annotations.Nullable;
 /** Routes that drain and revive nodes, and rebalance queue replicas and leaders. */
 public final class MaintenanceResource {
     private static final long LOAD_SAMPLE_SECONDS = 2;
-    private static final String LOCAL_PATH = "/node/maintenance";
     private static final String SYNC = "sync";
     private static final String LEADERS_ONLY = "leaders-only";
     private static final Predicate<QueueType> ANY_TYPE = type -> true;
@@ -55,27 +57,25 @@ public final class MaintenanceResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "node/maintenance", request -> progress(request.flag(SYNC)))
-                .add("PUT", "node/maintenance", this::drain)
-                .add("DELETE", "node/maintenance", request -> setDraining(false))
-                .add("GET", "maintenance", request -> progressOfAllNodes())
-                .add("GET", "nodes/{node}/maintenance", atNode(() -> progress(false)))
-                .add("PUT", "nodes/{node}/maintenance", atNode(() -> setDraining(true)))
-                .add("DELETE", "nodes/{node}/maintenance", atNode(() -> setDraining(false)))
+        routes.add(LocalOperations.MAINTENANCE, request -> progress(request.flag(SYNC)))
+                .add(LocalOperations.DRAIN, this::drain)
+                .add(LocalOperations.REVIVE, request -> setDraining(false))
+                .add(NodeOperations.ALL_MAINTENANCE, request -> progressOfAllNodes())
+                .add(NodeOperations.MAINTENANCE, atNode(() -> progress(false)))
+                .add(NodeOperations.DRAIN, atNode(() -> setDraining(true)))
+                .add(NodeOperations.REVIVE, atNode(() -> setDraining(false)))
                 .add(
-                        "GET",
-                        "rebalance/queues",
+                        ClusterOperations.PLAN_LEADERS,
                         request -> HandlerResponse.ok(
                                 rebalancePlan(request, ANY_TYPE).leaders()))
-                .add("GET", "rebalance/plan", request -> HandlerResponse.ok(rebalancePlan(request, ANY_TYPE)))
+                .add(ClusterOperations.PLAN, request -> HandlerResponse.ok(rebalancePlan(request, ANY_TYPE)))
                 .add(
-                        "GET",
-                        "rebalance/plan/{type}",
+                        ClusterOperations.PLAN_TYPE,
                         request -> HandlerResponse.ok(rebalancePlan(request, ofType(request))))
-                .add("GET", "rebalance/progress", request -> rebalanceProgress())
-                .add("POST", "rebalance/queues", request -> rebalance(request, ANY_TYPE))
-                .add("POST", "rebalance/queues/{type}", request -> rebalance(request, ofType(request)))
-                .add("DELETE", "rebalance/queues", request -> cancelRebalance());
+                .add(ClusterOperations.PROGRESS, request -> rebalanceProgress())
+                .add(ClusterOperations.REBALANCE, request -> rebalance(request, ANY_TYPE))
+                .add(ClusterOperations.REBALANCE_TYPE, request -> rebalance(request, ofType(request)))
+                .add(ClusterOperations.CANCEL_REBALANCE, request -> cancelRebalance());
     }
 
     private HandlerResponse drain(ControlRequest request) {
@@ -101,7 +101,10 @@ public final class MaintenanceResource {
         return request -> {
             RequestForwarder forwarder = new RequestForwarder(resources.cluster());
             return forwarder.handleOrForward(
-                    forwarder.requireLiveNode(request.pathParam("node")), request, LOCAL_PATH, handler);
+                    forwarder.requireLiveNode(request.pathParam("name")),
+                    request,
+                    LocalOperations.MAINTENANCE.path(),
+                    handler);
         };
     }
 
@@ -109,7 +112,7 @@ public final class MaintenanceResource {
     private HandlerResponse progressOfAllNodes() {
         ClusterView cluster = resources.cluster();
         Map<String, @Nullable Object> byNode = new TreeMap<>();
-        cluster.tryGetAll(new RequestForwarder(cluster).otherLiveNodes(), LOCAL_PATH)
+        cluster.tryGetAll(new RequestForwarder(cluster).otherLiveNodes(), LocalOperations.MAINTENANCE.path())
                 .forEach((node, status) -> byNode.put(node.value(), status));
         byNode.put(
                 cluster.context().store().localNode().value(), progress(false).body());

@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource.cluster;
 
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.MemberView;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
@@ -18,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Lists the cluster members and the state each reports. Works without a majority, and with the broker stopped. */
 public final class MemberResource {
-    private static final String MEMBERS_PATH = "node/process/members";
     private static final long RESPONSE_TIMEOUT_SECONDS = 3;
 
     private final ResourceContext resources;
@@ -28,8 +29,8 @@ public final class MemberResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", MEMBERS_PATH, request -> HandlerResponse.ok(knownMembers()))
-                .add("GET", "members", request -> HandlerResponse.ok(members()));
+        routes.add(ProcessOperations.MEMBERS, request -> HandlerResponse.ok(knownMembers()))
+                .add(ClusterOperations.MEMBERS, request -> HandlerResponse.ok(members()));
     }
 
     private KnownMembers knownMembers() {
@@ -62,7 +63,8 @@ public final class MemberResource {
         }
         // Use thenCompose, so that a malformed address fails the future instead of throwing.
         return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> resources.peers().request(address, "GET", "/" + MEMBERS_PATH, new byte[0]))
+                .thenCompose(address ->
+                        resources.peers().request(address, "GET", ProcessOperations.MEMBERS.path(), new byte[0]))
                 .thenApply(response -> parse(member, response, local))
                 .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(failure -> withState(member, "unreachable"));

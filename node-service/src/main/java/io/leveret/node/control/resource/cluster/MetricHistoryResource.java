@@ -1,6 +1,8 @@
 package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Window;
 import io.leveret.node.control.http.ControlApiException;
@@ -29,14 +31,14 @@ public final class MetricHistoryResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "past/{kind}", this::clusterHistory)
-                .add("GET", "node/past/{kind}", request -> HandlerResponse.ok(localHistory(request)));
+        routes.add(ClusterOperations.METRIC_HISTORY, this::clusterHistory)
+                .add(PeerOperations.METRIC_HISTORY, request -> HandlerResponse.ok(localHistory(request)));
     }
 
     private HandlerResponse clusterHistory(ControlRequest request) {
         MetricHistoryView history = localHistory(request);
 
-        String path = PercentEncoding.path("node", "past", request.pathParam("kind"))
+        String path = PeerOperations.METRIC_HISTORY.path(request.pathParam("kind"))
                 + request.query().entrySet().stream()
                         .map(entry ->
                                 PercentEncoding.encode(entry.getKey()) + "=" + PercentEncoding.encode(entry.getValue()))

@@ -1,6 +1,8 @@
 package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.control.SyncRequest;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -18,7 +20,6 @@ import java.util.stream.Stream;
 
 /** Routes that start mirror synchronisation for many queues. Each node handles the queues that it leads. */
 public final class MirrorSyncResource {
-    private static final String LOCAL_PATH = "node/mirror-sync";
 
     private final ResourceContext resources;
 
@@ -27,8 +28,8 @@ public final class MirrorSyncResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "mirror-sync", request -> startOnAllNodes(request.json(SyncRequest.class)))
-                .add("POST", LOCAL_PATH, request -> {
+        routes.add(ClusterOperations.SYNC_MIRRORS, request -> startOnAllNodes(request.json(SyncRequest.class)))
+                .add(PeerOperations.SYNC_MIRRORS, request -> {
                     ClusterImage image = resources.cluster().image();
                     return HandlerResponse.ok(
                             Await.result(start(resources.context(), image, request.json(SyncRequest.class))));
@@ -41,7 +42,9 @@ public final class MirrorSyncResource {
         ClusterImage image = cluster.image();
         long requested = unsyncedQueues(image, image.placements().values().stream(), request)
                 .count();
-        long started = cluster.queryAll(start(context, image, request), "/" + LOCAL_PATH, request, Long.class).stream()
+        long started = cluster
+                .queryAll(start(context, image, request), PeerOperations.SYNC_MIRRORS.path(), request, Long.class)
+                .stream()
                 .mapToLong(Long::longValue)
                 .sum();
         return HandlerResponse.ok(new SyncRequest.Result(started, Math.max(0, requested - started)));

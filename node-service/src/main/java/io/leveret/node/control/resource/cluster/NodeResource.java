@@ -4,6 +4,9 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.PeerOperations;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
@@ -35,36 +38,34 @@ public final class NodeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "node", this::brokerState)
-                .add("GET", "node/process", request -> HandlerResponse.ok(state()))
-                .add("POST", "node/process/start_app", this::start)
-                .add("POST", "node/process/stop_app", this::stop)
-                .add("POST", "node/process/force_boot", this::forceBoot)
-                .add("GET", "node/process/force_boot", request -> mapErrors(this::forceBootReport))
+        routes.add(LocalOperations.STATE, this::brokerState)
+                .add(ProcessOperations.STATE, request -> HandlerResponse.ok(state()))
+                .add(ProcessOperations.START, this::start)
+                .add(ProcessOperations.STOP, this::stop)
+                .add(ProcessOperations.FORCE_BOOT, this::forceBoot)
+                .add(ProcessOperations.FORCE_BOOT_REPORT, request -> mapErrors(this::forceBootReport))
                 .add(
-                        "GET",
-                        "node/process/standing/{node}",
+                        ProcessOperations.MAJORITY_REPORT,
                         request -> handlePeerQuery(request, MemberControl::majorityReport))
-                .addForOperator("GET", "node/process/opinion/{node}", this::peerReport)
-                .add("GET", DiscoveryClient.PATH, this::handleDiscovery)
-                .addForOperator("POST", DiscoveryClient.ADDRESSES_PATH, this::exchangeAddresses)
-                .add("POST", "node/process/reset", request -> reset(resetMode(request)))
-                .add("POST", "node/process/force_reset", request -> reset(MemberControl.ResetMode.FORCED))
-                .add("POST", "node/process/join_cluster", this::join)
-                .add("POST", "node/process/rename", this::rename)
-                .addForOperator("POST", "node/process/update_cluster_nodes", this::updateMembers)
+                .add(ProcessOperations.PEER_REPORT, this::peerReport)
+                .add(ProcessOperations.DISCOVER, this::handleDiscovery)
+                .add(ProcessOperations.EXCHANGE_ADDRESSES, this::exchangeAddresses)
+                .add(ProcessOperations.RESET, request -> reset(resetMode(request)))
+                .add(ProcessOperations.FORCE_RESET, request -> reset(MemberControl.ResetMode.FORCED))
+                .add(ProcessOperations.JOIN, this::join)
+                .add(ProcessOperations.RENAME, this::rename)
+                .add(ProcessOperations.UPDATE_MEMBERS, this::updateMembers)
                 .add(
-                        "GET",
-                        "node/listeners",
+                        LocalOperations.LISTENERS,
                         request -> HandlerResponse.ok(
                                 resources.context().listeners().openListeners()))
-                .addForOperator("POST", "node/listeners/suspend", request -> setListenersSuspended(true))
-                .addForOperator("POST", "node/listeners/resume", request -> setListenersSuspended(false))
-                .add("GET", "node/report", this::report)
-                .addForOperator("GET", "node/relay/{node}", this::relay)
-                .addForOperator("POST", "node/relay/{node}", this::relay)
-                .add("PUT", "node/memory-limit", this::setMemoryLimit)
-                .add("PUT", "node/disk-limit", this::setDiskLimit);
+                .add(LocalOperations.SUSPEND_LISTENERS, request -> setListenersSuspended(true))
+                .add(LocalOperations.RESUME_LISTENERS, request -> setListenersSuspended(false))
+                .add(PeerOperations.REPORT, this::report)
+                .add(PeerOperations.RELAY_GET, this::relay)
+                .add(PeerOperations.RELAY_POST, this::relay)
+                .add(LocalOperations.SET_MEMORY_LIMIT, this::setMemoryLimit)
+                .add(LocalOperations.SET_DISK_LIMIT, this::setDiskLimit);
     }
 
     private Map<String, String> state() {

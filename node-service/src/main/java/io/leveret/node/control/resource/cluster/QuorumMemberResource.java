@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -22,7 +23,6 @@ import java.util.Map;
 
 /** Adds and removes the members of a quorum queue. Responds with 409 if the queue's state does not allow the change. */
 public final class QuorumMemberResource {
-    private static final String PATH = "queues/{vhost}/{queue}/members/{node}";
     private static final long POLL_MILLIS = 20;
     private static final int MAX_POLLS = 500;
 
@@ -33,8 +33,8 @@ public final class QuorumMemberResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("PUT", PATH, request -> change(request, true))
-                .addForOperator("DELETE", PATH, request -> change(request, false));
+        routes.add(QueueOperations.ADD_MEMBER, request -> change(request, true))
+                .add(QueueOperations.DELETE_MEMBER, request -> change(request, false));
     }
 
     private HandlerResponse change(ControlRequest request, boolean isAdded) {

@@ -1,7 +1,7 @@
 package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.NodeOperations;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
@@ -17,7 +17,7 @@ public final class ResetResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("DELETE", "reset", this::resetAll).add("DELETE", "reset/{node}", this::resetOne);
+        routes.add(NodeOperations.RESET_ALL_STATS, this::resetAll).add(NodeOperations.RESET_STATS, this::resetOne);
     }
 
     private HandlerResponse resetAll(ControlRequest request) {
@@ -30,11 +30,12 @@ public final class ResetResource {
 
     private HandlerResponse resetOne(ControlRequest request) {
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
-        return resetNode(forwarder.requireLiveNode(request.pathParam("node")), forwarder, request);
+        return resetNode(forwarder.requireLiveNode(request.pathParam("name")), forwarder, request);
     }
 
     private HandlerResponse resetNode(NodeName node, RequestForwarder forwarder, ControlRequest request) {
-        return forwarder.handleOrForward(node, request, PercentEncoding.path("reset", node.value()), this::resetLocal);
+        return forwarder.handleOrForward(
+                node, request, NodeOperations.RESET_STATS.path(node.value()), this::resetLocal);
     }
 
     private HandlerResponse resetLocal() {

@@ -2,6 +2,8 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.NodeOperations;
 import io.leveret.model.control.WhatIf;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -34,7 +36,8 @@ public final class SafetyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "what-if", this::whatIf).add("GET", "incomplete-queues", request -> listIncompleteQueues());
+        routes.add(NodeOperations.WHAT_IF, this::whatIf)
+                .add(ClusterOperations.INCOMPLETE_QUEUES, request -> listIncompleteQueues());
     }
 
     private HandlerResponse whatIf(ControlRequest request) {

@@ -4,6 +4,7 @@ import static io.leveret.node.control.resource.cluster.HealthResource.failed;
 import static io.leveret.node.control.resource.cluster.HealthResource.ok;
 import static io.leveret.node.control.resource.cluster.HealthResource.whileServing;
 
+import io.leveret.model.api.HealthOperations;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -23,7 +24,6 @@ import java.util.stream.Stream;
  * serves some of them without a login. For the same reason, those respond with RabbitMQ's fields and no others.
  */
 public final class ServiceHealthResource {
-    private static final String PATH = "health/checks/";
     private static final String LIMIT_REACHED = "node connection limit is reached";
 
     /** Regular expressions for the alternative names that RabbitMQ accepts for each protocol. */
@@ -44,15 +44,15 @@ public final class ServiceHealthResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", PATH + "port-listener/{port}", whileServing(resources, this::checkPort))
-                .add("GET", PATH + "protocol-listener/{protocol}", whileServing(resources, this::checkProtocols))
-                .add("GET", PATH + "virtual-hosts", whileServing(resources, request -> ok()))
-                .add("GET", PATH + "metadata-store/initialized", whileServing(resources, request -> ok()))
-                .add("GET", PATH + "metadata-store/initialized/with-data", whileServing(resources, this::checkData))
-                .add("GET", PATH + "is-in-service", request -> checkInService())
-                .add("GET", PATH + "below-node-connection-limit", request -> checkConnectionLimit())
-                .add("GET", PATH + "ready-to-serve-clients", request -> checkReady())
-                .add("GET", PATH + "reached-target-cluster-size", request -> checkClusterSize());
+        routes.add(HealthOperations.PORT, whileServing(resources, this::checkPort))
+                .add(HealthOperations.PROTOCOL, whileServing(resources, this::checkProtocols))
+                .add(HealthOperations.VHOSTS, whileServing(resources, request -> ok()))
+                .add(HealthOperations.METADATA, whileServing(resources, request -> ok()))
+                .add(HealthOperations.METADATA_WITH_DATA, whileServing(resources, this::checkData))
+                .add(HealthOperations.IN_SERVICE, request -> checkInService())
+                .add(HealthOperations.CONNECTION_LIMIT, request -> checkConnectionLimit())
+                .add(HealthOperations.READY, request -> checkReady())
+                .add(HealthOperations.CLUSTER_SIZE, request -> checkClusterSize());
     }
 
     private static HandlerResponse failure(String reason) {

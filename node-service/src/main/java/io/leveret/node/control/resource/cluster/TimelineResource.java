@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource.cluster;
 
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.timeline.TimelinePage;
 import io.leveret.model.view.TimelineView;
 import io.leveret.node.control.http.ControlRequest;
@@ -19,9 +21,9 @@ public final class TimelineResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "timeline", this::listNewest)
-                .add("GET", "node/timeline", this::page)
-                .addForOperator("POST", "node/timeline", this::importPage);
+        routes.add(ClusterOperations.TIMELINE, this::listNewest)
+                .add(PeerOperations.TIMELINE, this::page)
+                .add(PeerOperations.PUSH_TIMELINE, this::importPage);
     }
 
     private Timeline timeline() {

@@ -1,0 +1,76 @@
+package io.leveret.model.api;
+
+import static io.leveret.model.api.Operation.get;
+
+/** Health checks, which respond with 503 if they fail. */
+public final class HealthOperations {
+    /** The checks that need no login unless a node is named, as a regular expression. */
+    public static final String PUBLIC_CHECKS =
+            "is-in-service|below-node-connection-limit|ready-to-serve-clients|reached-target-cluster-size";
+
+    /** The checks that take no argument, as a regular expression. */
+    public static final String CHECKS =
+            "alarms|local-alarms|virtual-hosts|network-partitions|node-is-mirror-sync-critical|node-is-quorum-critical|"
+                    + PUBLIC_CHECKS;
+
+    private static final String LEADERS = "health/checks/quorum-queues-without-elected-leaders";
+
+    public static final Operation<Object> ALIVENESS = get("aliveness-test/{vhost}")
+            .expose(Tag.MANAGEMENT, "Publishes and consumes a test message")
+            .accepts(Query.NODE);
+    public static final Operation<Object> LOCAL_NODE = get("healthchecks/node")
+            .expose(Tag.MANAGEMENT, "503 if the responding node has an alarm or a broken link")
+            .accepts(Query.NODE);
+    public static final Operation<Object> NAMED_NODE = get("healthchecks/node/{name}")
+            .expose(Tag.MANAGEMENT, "503 if this node is down, or has an alarm or a broken link");
+    public static final Operation<Object> CHECK = get("health/checks/{check:" + CHECKS + "}")
+            .expose(Tag.MANAGEMENT, "503 if the check fails")
+            .accepts(Query.NODE);
+    public static final Operation<Object> AUTH_BACKENDS = get("health/checks/auth-backends")
+            .expose(Tag.MANAGEMENT, "503 if a node cannot use an LDAP, OAuth 2 or HTTP backend")
+            .accepts(Query.NODE);
+    public static final Operation<Object> IN_SERVICE = get("health/checks/is-in-service")
+            .exposeWithoutLogin("503 if the node is stopped, paused or in maintenance mode. Needs no login");
+    public static final Operation<Object> CONNECTION_LIMIT = get("health/checks/below-node-connection-limit")
+            .exposeWithoutLogin("503 if the node has reached its connection limit. Needs no login");
+    public static final Operation<Object> READY = get("health/checks/ready-to-serve-clients")
+            .exposeWithoutLogin("503 unless both of these checks pass and an AMQP port is open. Needs no login");
+    public static final Operation<Object> CLUSTER_SIZE = get("health/checks/reached-target-cluster-size")
+            .exposeWithoutLogin("503 while the cluster has too few members. Needs no login");
+    public static final Operation<Object> METADATA = get("health/checks/metadata-store/initialized")
+            .expose(Tag.MANAGEMENT, "503 unless the node has the cluster's metadata")
+            .accepts(Query.NODE);
+    public static final Operation<Object> METADATA_WITH_DATA = get("health/checks/metadata-store/initialized/with-data")
+            .expose(Tag.MANAGEMENT, "503 unless that metadata has a vhost")
+            .accepts(Query.NODE);
+    public static final Operation<Object> ALL_LEADERS = get(LEADERS + "/all-vhosts")
+            .expose(Tag.MANAGEMENT, "503 if a quorum queue has no responding leader")
+            .accepts(Query.NODE);
+    public static final Operation<Object> MATCHING_LEADERS = get(LEADERS + "/all-vhosts/pattern/{pattern}")
+            .expose(Tag.MANAGEMENT, "The same, for the queues whose names match")
+            .accepts(Query.NODE);
+    public static final Operation<Object> VHOST_LEADERS = get(LEADERS + "/vhost/{vhost}")
+            .expose(Tag.MANAGEMENT, "The same, for one vhost")
+            .accepts(Query.NODE);
+    public static final Operation<Object> MATCHING_VHOST_LEADERS = get(LEADERS + "/vhost/{vhost}/pattern/{pattern}")
+            .expose(Tag.MANAGEMENT, "The same, for the matching queues of one vhost")
+            .accepts(Query.NODE);
+    public static final Operation<Object> PORT = get("health/checks/port-listener/{port}")
+            .expose(Tag.MANAGEMENT, "503 unless a listener has this port")
+            .accepts(Query.NODE);
+    public static final Operation<Object> PROTOCOL = get("health/checks/protocol-listener/{protocol}")
+            .expose(Tag.MANAGEMENT, "503 unless each of these comma-separated protocols has a listener")
+            .accepts(Query.NODE);
+    public static final Operation<Object> CERTIFICATES = get("health/checks/certificate-expiration/{within}/{unit}")
+            .expose(Tag.MANAGEMENT, "503 if a certificate expires within so many days, weeks, months or years")
+            .accepts(Query.NODE);
+    public static final Operation<Object> QUORUM_LEADERS = get(LEADERS);
+    public static final Operation<Object> ALARMS = get("health/checks/alarms");
+    public static final Operation<Object> LOCAL_ALARMS = get("health/checks/local-alarms");
+    public static final Operation<Object> VHOSTS = get("health/checks/virtual-hosts");
+    public static final Operation<Object> PARTITIONS = get("health/checks/network-partitions");
+    public static final Operation<Object> MIRROR_SYNC_CRITICAL = get("health/checks/node-is-mirror-sync-critical");
+    public static final Operation<Object> QUORUM_CRITICAL = get("health/checks/node-is-quorum-critical");
+
+    private HealthOperations() {}
+}

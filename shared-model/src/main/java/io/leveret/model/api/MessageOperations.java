@@ -1,0 +1,67 @@
+package io.leveret.model.api;
+
+import static io.leveret.model.api.Operation.delete;
+import static io.leveret.model.api.Operation.get;
+import static io.leveret.model.api.Operation.list;
+import static io.leveret.model.api.Operation.post;
+
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.control.FetchRequest;
+import io.leveret.model.control.MessageQuery;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.BrowsedMessage;
+import io.leveret.model.view.FetchedMessage;
+import io.leveret.model.view.MessagePage;
+import io.leveret.model.view.MoveView;
+import io.leveret.model.view.TailedMessage;
+import java.util.List;
+
+/** Operations on the messages in a queue. */
+public final class MessageOperations {
+    public static final Operation<List<FetchedMessage>> FETCH = post("queues/{vhost}/{name}/get", FetchRequest.class)
+            .requires("count", "ackmode", "encoding")
+            .returnsList(FetchedMessage.class)
+            .expose(Tag.MANAGEMENT, "Gets messages")
+            .audited(Audit.action("get messages from", "queue"));
+    public static final Operation<MessagePage> LIST = get("queues/{vhost}/{name}/messages", MessagePage.class)
+            .expose(Tag.MANAGEMENT, "Reads, searches or counts messages without delivering them")
+            .accepts(Query.BROWSE, Query.TRUNCATE, Query.MESSAGE_FILTER);
+    public static final Operation<BrowsedMessage> GET = get("queues/{vhost}/{name}/messages/{id}", BrowsedMessage.class)
+            .expose(Tag.MANAGEMENT, "One message")
+            .accepts(Query.TRUNCATE);
+    public static final Operation<Object> BODY = get("queues/{vhost}/{name}/messages/{id}/body")
+            .expose(Tag.MANAGEMENT, "Downloads the body of a message as a file");
+    public static final Operation<List<MoveView>> MOVES = list("queues/{vhost}/{name}/moves", MoveView.class)
+            .forward(Tag.MANAGEMENT, "The progress of moving messages");
+    public static final Operation<MoveView> MOVE = post("queues/{vhost}/{name}/moves", MoveRequest.class)
+            .requires("action")
+            .returns(MoveView.class)
+            .expose(Tag.MANAGEMENT, "Starts to move or delete messages of a queue")
+            .accepts(Query.DRY_RUN)
+            .audited(Audit.action("{action}", "queue"));
+    public static final Operation<MoveView> EXTENDED_MOVE = post(
+                    "queues/{vhost}/{name}/extended-moves", MoveRequest.class)
+            .returns(MoveView.class)
+            .audited(Audit.action("{action}", "queue"));
+    public static final Operation<Void> CANCEL_MOVE = delete("queues/{vhost}/{name}/moves")
+            .forward(Tag.MANAGEMENT, "Cancels a move")
+            .audited(Audit.action("cancel the move from", "queue"));
+    public static final Operation<List<TailedMessage>> TAIL = list("queues/{vhost}/{name}/tail", TailedMessage.class)
+            .forward(Tag.MANAGEMENT, "The latest publishes to a queue");
+    public static final Operation<MessagePage> BROWSE =
+            post("queues/{vhost}/{name}/browse", MessageQuery.class).readOnly().returns(MessagePage.class);
+    public static final Operation<Object> TRACE = get("queues/{vhost}/{name}/trace");
+    public static final Operation<Object> BACKUP_READ =
+            post("backup/{vhost}/{name}/read").readOnly().returns(Object.class);
+    public static final Operation<Void> BACKUP_RESTORE = post("backup/{vhost}/{name}/restore");
+    public static final Operation<Void> BACKUP_WRITE = post("backup/{vhost}/{name}/write");
+
+    private MessageOperations() {}
+
+    /** Creates the request that starts a move, on the path that {@link MoveRequest#controlRoute} selects. */
+    public static Call<MoveView> move(String vhost, String queue, MoveRequest request) {
+        return (request.controlRoute().equals("moves") ? MOVE : EXTENDED_MOVE)
+                .at(vhost, queue)
+                .withBody(request);
+    }
+}

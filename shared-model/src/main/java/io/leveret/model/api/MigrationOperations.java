@@ -1,0 +1,38 @@
+package io.leveret.model.api;
+
+import static io.leveret.model.api.Operation.delete;
+import static io.leveret.model.api.Operation.get;
+import static io.leveret.model.api.Operation.post;
+
+import io.leveret.model.api.Operation.BodyMode;
+import io.leveret.model.view.MigrationReport;
+import io.leveret.model.view.MigrationView;
+
+/** The steps of a migration from RabbitMQ. */
+public final class MigrationOperations {
+    public static final Operation<MigrationView> STATUS =
+            get("migration", MigrationView.class).forward(Tag.ADMINISTRATOR, "The progress of the migration");
+    public static final Operation<MigrationReport> CHECK = post("migration/check", Object.class)
+            .body(BodyMode.RAW)
+            .readOnly()
+            .returns(MigrationReport.class)
+            .forward(Tag.ADMINISTRATOR, "Checks a RabbitMQ cluster (from), or the object definitions");
+    public static final Operation<MigrationReport> START = post("migration", Object.class)
+            .body(BodyMode.RAW)
+            .returns(MigrationReport.class)
+            .forward(Tag.ADMINISTRATOR, "Starts a migration from the HTTP API at this URL")
+            .audited(Audit.setting("start", "migration").named("migration"));
+    public static final Operation<Void> DRAIN = post("migration/drain", Object.class)
+            .expose(Tag.ADMINISTRATOR, "Moves the backlog of the matching queues")
+            .audited(Audit.setting("drain", "migration").named("migration"));
+    public static final Operation<Void> REVERSE = post("migration/back")
+            .forward(Tag.ADMINISTRATOR, "Reverses the migration")
+            .audited(Audit.setting("back", "migration").named("migration"));
+    public static final Operation<MigrationReport> FINISH = delete("migration")
+            .returns(MigrationReport.class)
+            .forward(Tag.ADMINISTRATOR, "Finishes the migration")
+            .accepts(Query.FORCE, Query.IGNORE_CLIENTS)
+            .audited(Audit.setting("finish", "migration").named("migration"));
+
+    private MigrationOperations() {}
+}

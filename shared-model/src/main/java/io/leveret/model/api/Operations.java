@@ -1,0 +1,63 @@
+package io.leveret.model.api;
+
+import java.lang.reflect.Field;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Lists the declared operations. This loads every declaration, so the CLI does not use it. Thread-safe. */
+public final class Operations {
+    private static final Map<String, List<Operation<?>>> BY_TOPIC = new LinkedHashMap<>();
+
+    static {
+        add("Cluster", ClusterOperations.class);
+        add("Nodes", NodeOperations.class, LocalOperations.class, PeerOperations.class, ProcessOperations.class);
+        add("Health checks", HealthOperations.class);
+        add("Queues", QueueOperations.class, MessageOperations.class);
+        add("Exchanges", ExchangeOperations.class);
+        add("Bindings", BindingOperations.class);
+        add("Connections", ConnectionOperations.class);
+        add("Virtual hosts", VhostOperations.class);
+        add("Users", AuthOperations.class, UserOperations.class);
+        add("Permissions", PermissionOperations.class);
+        add("Policies", PolicyOperations.POLICIES, PolicyOperations.OPERATOR);
+        add("Parameters", ParameterOperations.class);
+        add("Definitions", DefinitionOperations.class);
+        add("Shovels and federation", BridgeOperations.class);
+        add("Passive clusters", StandbyOperations.class);
+        add("Migration", MigrationOperations.class);
+    }
+
+    private Operations() {}
+
+    /** Adds the operations in the public fields of classes or objects. */
+    private static void add(String topic, Object... holders) {
+        Set<Operation<?>> operations = new LinkedHashSet<>();
+        for (Object holder : holders) {
+            for (Field field : (holder instanceof Class<?> type ? type : holder.getClass()).getFields()) {
+                try {
+                    if (field.get(holder) instanceof Operation<?> operation) {
+                        operations.add(operation);
+                    }
+                } catch (IllegalAccessException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        }
+        BY_TOPIC.put(topic, List.copyOf(operations));
+    }
+
+    public static List<Operation<?>> all() {
+        return BY_TOPIC.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns the operations of the HTTP API by topic, in the order of its documentation. */
+    public static Map<String, List<Operation<?>>> exposedByTopic() {
+        Map<String, List<Operation<?>>> topics = new LinkedHashMap<>(BY_TOPIC);
+        topics.replaceAll((topic, operations) ->
+                operations.stream().filter(Operation::isExposed).toList());
+        return topics;
+    }
+}

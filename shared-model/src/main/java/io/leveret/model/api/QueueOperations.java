@@ -1,0 +1,99 @@
+package io.leveret.model.api;
+
+import static io.leveret.model.api.Operation.delete;
+import static io.leveret.model.api.Operation.get;
+import static io.leveret.model.api.Operation.list;
+import static io.leveret.model.api.Operation.post;
+import static io.leveret.model.api.Operation.put;
+
+import io.leveret.model.api.Operation.BodyMode;
+import io.leveret.model.control.DiagnosisQuery;
+import io.leveret.model.control.LeaderRequest;
+import io.leveret.model.control.PauseRequest;
+import io.leveret.model.control.QueueAction;
+import io.leveret.model.control.QueueDeclaration;
+import io.leveret.model.control.QueueGroup;
+import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueSample;
+import io.leveret.model.control.QueueValues;
+import io.leveret.model.view.BindingView;
+import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.view.QueueView;
+import java.util.List;
+
+/** Operations on queues and their replicas. */
+public final class QueueOperations {
+    public static final Operation<List<QueueView>> LIST = list("queues", QueueView.class)
+            .expose(Tag.MANAGEMENT, "Lists all queues")
+            .accepts(Query.PAGED, Query.SAMPLES, Query.STATISTICS, Query.INTERNAL);
+    public static final Operation<List<QueueView>> LIST_DETAILED = list("queues/detailed", QueueView.class)
+            .expose(Tag.MANAGEMENT, "The same list")
+            .accepts(Query.PAGED, Query.SAMPLES, Query.STATISTICS);
+    public static final Operation<List<QueueView>> LIST_IN_VHOST = list("queues/{vhost}", QueueView.class)
+            .expose(Tag.MANAGEMENT, "Lists the queues of a vhost")
+            .accepts(Query.PAGED, Query.SAMPLES, Query.STATISTICS, Query.INTERNAL);
+    public static final Operation<QueueView> GET = get("queues/{vhost}/{name}", QueueView.class)
+            .expose(Tag.MANAGEMENT, "One queue, with its consumers")
+            .accepts(Query.COLUMNS, Query.SAMPLES, Query.STATISTICS);
+    public static final Operation<Void> DECLARE = put("queues/{vhost}/{name}", QueueDeclaration.class)
+            .expose(Tag.MANAGEMENT, "Declares a queue")
+            .audited(Audit.action("save", "queue"), GET);
+    public static final Operation<Void> DELETE = delete("queues/{vhost}/{name}")
+            .forward(Tag.MANAGEMENT, "Deletes a queue")
+            .accepts(Query.IF_UNUSED, Query.IF_EMPTY)
+            .audited(Audit.action("delete", "queue"), GET);
+    public static final Operation<List<BindingView>> BINDINGS = list(
+                    "queues/{vhost}/{name}/bindings", BindingView.class)
+            .forward(Tag.MANAGEMENT, "Lists the bindings of a queue")
+            .accepts(Query.PAGED);
+    public static final Operation<Void> PURGE = delete("queues/{vhost}/{name}/contents")
+            .forward(Tag.MANAGEMENT, "Purges a queue")
+            .audited(Audit.action("purge", "queue"));
+    public static final Operation<Void> PAUSE = put("queues/{vhost}/{name}/pause", PauseRequest.class)
+            .body(BodyMode.STRICT)
+            .forward(Tag.MANAGEMENT, "Pauses the deliveries of a queue")
+            .audited(Audit.action("pause deliveries of", "queue").withBody());
+    public static final Operation<Void> RESUME = put("queues/{vhost}/{name}/resume")
+            .forward(Tag.MANAGEMENT, "Resumes them")
+            .audited(Audit.action("resume deliveries of", "queue"));
+    public static final Operation<Void> ACTION = post("queues/{vhost}/{name}/actions", QueueAction.class)
+            .requires("action")
+            .expose(Tag.ADMINISTRATOR, "Starts (sync) or pauses (cancel_sync) the synchronisation of mirrors")
+            .audited(Audit.action("{action}", "queue"));
+    public static final Operation<Void> MOVE_LEADER = put("queues/{vhost}/{name}/leader", LeaderRequest.class)
+            .requires("node")
+            .forward(Tag.ADMINISTRATOR, "Moves the leader to a node")
+            .audited(Audit.action("move the leader of", "queue").withBody());
+    public static final Operation<DiagnosisList> DIAGNOSES = get("diagnoses", DiagnosisList.class)
+            .expose(Tag.MANAGEMENT, "The queues whose flow of messages has a problem, the worst first")
+            .accepts(Query.LIMIT);
+    public static final Operation<DiagnosisList> DIAGNOSES_IN_VHOST = get("diagnoses/{vhost}", DiagnosisList.class)
+            .expose(Tag.MANAGEMENT, "The same, for one vhost")
+            .accepts(Query.LIMIT);
+    public static final Operation<List<Object>> QUORUM_STATUS = list(
+                    "queues/quorum/{vhost}/{name}/status", Object.class)
+            .expose(Tag.MANAGEMENT, "The members of a quorum queue");
+    public static final Operation<Void> ADD_REPLICA = post("queues/quorum/{vhost}/{name}/replicas/add")
+            .expose(Tag.MANAGEMENT, "Always 400: only the CLI changes the members");
+    public static final Operation<Void> DELETE_REPLICA =
+            delete("queues/quorum/{vhost}/{name}/replicas/delete").expose(Tag.MANAGEMENT, "Always 400");
+    public static final Operation<Void> GROW =
+            post("queues/quorum/replicas/on/{node}/grow").expose(Tag.MANAGEMENT, "Always 400");
+    public static final Operation<Void> SHRINK =
+            delete("queues/quorum/replicas/on/{node}/shrink").expose(Tag.MANAGEMENT, "Always 400");
+    public static final Operation<Void> ADD_MEMBER = put("queues/{vhost}/{name}/members/{node}")
+            .operatorOnly()
+            .audited(Audit.action("add a member to", "queue"));
+    public static final Operation<Void> DELETE_MEMBER = delete("queues/{vhost}/{name}/members/{node}")
+            .operatorOnly()
+            .audited(Audit.action("remove a member from", "queue"));
+    public static final Operation<List<QueueGroup>> GROUPS = list("queue-list/groups", QueueGroup.class);
+    public static final Operation<QueueValues> VALUES = get("queue-list/values/{measure}", QueueValues.class);
+    public static final Operation<List<QueueSample>> SAMPLES = list("queue-list/samples", QueueSample.class);
+    public static final Operation<List<QueueView>> ROWS =
+            post("queue-list/rows", QueueNames.class).readOnly().returnsList(QueueView.class);
+    public static final Operation<DiagnosisList> DIAGNOSE =
+            post("queue-list/diagnoses", DiagnosisQuery.class).readOnly().returns(DiagnosisList.class);
+
+    private QueueOperations() {}
+}
