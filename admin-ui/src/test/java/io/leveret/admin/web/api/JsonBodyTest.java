@@ -3,6 +3,7 @@ package io.leveret.admin.web.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.model.api.ClusterOperations;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ class JsonBodyTest {
     @Test
     void aRequiredFieldMustNotBeNull() {
         byte[] body = "{\"name\":null}".getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> JsonBody.of(body).require("name")).isInstanceOf(ApiException.class);
+        assertThatThrownBy(() -> JsonBody.of(body).requireFieldsOf(ClusterOperations.SET_NAME))
+                .isInstanceOf(ApiException.class);
         assertThat(JsonBody.of(body).text("name", "other")).isEqualTo("other");
     }
 
