@@ -46,11 +46,11 @@ record LinkStatus(
                     vhost.value(),
                     role,
                     source,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
+                    /* link= */ null,
+                    /* queues= */ null,
+                    /* followers= */ null,
+                    /* warning= */ null,
+                    /* setAside= */ null,
                     stored.history().isPromoted() ? true : null);
         }
         long storedUntil = stored.progress().untilMillis();

@@ -111,10 +111,10 @@ final class NodeReportBuilder {
                                         : null,
                                 nodeInfo.version(),
                                 isPaused.getAsBoolean(),
-                                null,
-                                null,
-                                null,
-                                null));
+                                /* totals= */ null,
+                                /* faults= */ null,
+                                /* setAside= */ null,
+                                /* links= */ null));
     }
 
     private static @Nullable Map<String, ConnectionReference> references(

@@ -113,28 +113,6 @@ public record QueueFigures(
 
     /** Creates statistics that contain only the message counts. */
     public static QueueFigures of(OverviewView.QueueTotals totals) {
-        return new QueueFigures(
-                totals.messages(),
-                totals.messagesRate(),
-                totals.ready(),
-                totals.readyRate(),
-                totals.unacked(),
-                totals.unackedRate(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
+        return PartialViews.widen(totals, QueueFigures.class);
     }
 }

@@ -56,12 +56,12 @@ public final class FederationReport {
         String exchange = isQueue ? null : subject.name();
         String queue = isQueue ? subject.name() : null;
         return new FederationLinkView(
-                null,
+                /* node= */ null,
                 exchange,
                 exchange,
                 queue,
                 queue,
-                null,
+                /* consumerTag= */ null,
                 isQueue ? "queue" : "exchange",
                 subject.vhost(),
                 subject.upstream(),
@@ -69,10 +69,10 @@ public final class FederationReport {
                 "error",
                 failure.reason(),
                 "",
-                null,
-                null,
-                null,
-                null);
+                /* timestamp= */ null,
+                /* isIdle= */ null,
+                /* moved= */ null,
+                /* movedAt= */ null);
     }
 
     private static String status(@Nullable Snapshot progress) {

@@ -2,6 +2,7 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.view.PartialViews;
 import io.leveret.model.view.ShovelView;
 import io.leveret.node.bridge.BridgeProgress;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -75,30 +76,17 @@ public final class ShovelReport {
 
     private static ShovelView idleView(
             VhostName vhost, String name, boolean isPaused, @Nullable String definedIn, @Nullable String failure) {
-        return new ShovelView(
-                null,
-                null,
-                name,
-                vhost.value(),
-                definedIn == null ? "dynamic" : "static",
-                isPaused ? "paused" : failure == null ? "starting" : "terminated",
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                failure,
-                null,
-                null,
-                null,
-                null,
-                null,
-                definedIn);
+        String type = definedIn == null ? "dynamic" : "static";
+        String state = isPaused ? "paused" : failure == null ? "starting" : "terminated";
+        return PartialViews.widen(new Idle(name, vhost.value(), type, state, failure, definedIn), ShovelView.class);
     }
+
+    /** The fields of {@link ShovelView} that apply to a shovel that is not running. */
+    public record Idle(
+            String name,
+            String vhost,
+            String type,
+            String state,
+            @Nullable String reason,
+            @Nullable String definedIn) {}
 }

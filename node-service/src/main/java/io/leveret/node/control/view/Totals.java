@@ -65,22 +65,22 @@ public final class Totals {
                 report.consumers() == null ? 0 : report.consumers().size());
         return new NodeReport(
                 report.node(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
+                /* queues= */ null,
+                /* owners= */ null,
+                /* connections= */ null,
+                /* channels= */ null,
+                /* consumers= */ null,
+                /* traffic= */ null,
                 report.figures(),
                 report.churn(),
                 report.counters(),
                 report.memory(),
-                null,
+                /* exchanges= */ null,
                 report.version(),
                 report.isPaused(),
                 totals,
-                null,
-                null,
+                /* faults= */ null,
+                /* setAside= */ null,
                 report.links());
     }
 
@@ -94,12 +94,12 @@ public final class Totals {
                         "",
                         QueueFigures.of(queueTotals(vhostQueues)),
                         sumQueueStats(vhostQueues),
-                        null,
+                        /* idleSince= */ null,
                         Set.of(),
-                        null,
+                        /* exclusiveConsumerTag= */ null,
                         List.of(),
-                        null,
-                        null)));
+                        /* headTimestamp= */ null,
+                        /* activity= */ null)));
         return sums;
     }
 
