@@ -97,7 +97,7 @@ class EveryPublishSourceTest {
         Map<String, String> settings = Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MAX_MESSAGE_BYTES));
         ServerLimits limits = new ServerLimits(1_000, 1_000, MAX_MESSAGE_BYTES, 64 << 20);
         node = new ControlFixture(directory, settings, listener -> listener.withLimits(listener.channelMax(), limits));
-        node.context()
+        node.broker()
                 .store()
                 .propose(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.MESSAGE_DEDUPLICATION.flag())))
                 .toCompletableFuture()
@@ -168,7 +168,7 @@ class EveryPublishSourceTest {
         if (rule == Rule.ALARMS) {
             node.connections().block("low on disk");
         } else if (rule == Rule.LEASE) {
-            effect = ((SharedMetadata.Node) node.context().store()).expireLease()::isDone;
+            effect = ((SharedMetadata.Node) node.broker().store()).expireLease()::isDone;
         }
 
         if (isApplied && refusal != null) {
@@ -438,7 +438,7 @@ class EveryPublishSourceTest {
     }
 
     private List<BridgeManager.RunningBridge> bridges() {
-        return node.context().bridges().localBridges().stream()
+        return node.broker().bridges().localBridges().stream()
                 .filter(each -> each.plan().label().vhost().value().equals(vhost))
                 .toList();
     }

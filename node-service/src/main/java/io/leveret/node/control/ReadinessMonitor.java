@@ -3,9 +3,6 @@ package io.leveret.node.control;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.safety.ReadinessRule;
-import io.leveret.node.control.http.PeerControlClient;
-import io.leveret.node.control.spi.ControlContext;
-import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.metrics.LinkReport;
@@ -15,6 +12,8 @@ import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,41 +26,40 @@ public final class ReadinessMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
     private static final long POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final NodeControl node;
-    private final PeerControlClient peers;
+    private final Supplier<@Nullable ClusterView> view;
     private final ReadinessRule rule = new ReadinessRule();
     private final Worker worker;
     private volatile boolean hasAlternative;
 
-    public ReadinessMonitor(NodeControl node, PeerControlClient peers, FaultHandler faultHandler) {
-        this.node = node;
-        this.peers = peers;
+    /** @param view supplies null while the broker is not running */
+    public ReadinessMonitor(Supplier<@Nullable ClusterView> view, FaultHandler faultHandler) {
+        this.view = view;
         this.worker = Worker.start("readiness", this::poll, faultHandler);
     }
 
     /** Whether this node reaches a majority, and no better-connected node should take its clients. Never blocks. */
     public boolean isReady() {
-        ControlContext context = node.context();
-        return context != null && context.peerLinks().reachesMajority() && !hasAlternative;
+        ClusterView cluster = view.get();
+        return cluster != null && cluster.peerLinks().reachesMajority() && !hasAlternative;
     }
 
     private long poll() {
-        ControlContext context = node.context();
-        if (context == null || context.peerLinks().brokenPeers().isEmpty()) {
+        ClusterView cluster = view.get();
+        if (cluster == null || cluster.peerLinks().brokenPeers().isEmpty()) {
             rule.reset();
-        } else if (hasAlternative || context.peerLinks().hasAffectedClients()) {
-            Throwable failure = FaultIsolation.runCatching(() -> compareWithPeers(context));
+        } else if (hasAlternative || cluster.peerLinks().hasAffectedClients()) {
+            Throwable failure = FaultIsolation.runCatching(() -> compareWithPeers(cluster));
             if (failure != null) {
                 LOG.debug("cannot read the links of the other nodes", failure);
                 rule.reset();
             }
         }
         NodeName alternative = rule.alternative();
-        if (context != null && alternative != null && !hasAlternative) {
+        if (cluster != null && alternative != null && !hasAlternative) {
             LOG.warn(
                     "this node reports itself as not ready: its clients use queues on {}, to which its link is broken."
                             + " Clients should connect to {}. Run cluster_status, and repair the network",
-                    context.peerLinks().brokenPeers(),
+                    cluster.peerLinks().brokenPeers(),
                     alternative);
         } else if (alternative == null && hasAlternative) {
             LOG.info("broken links no longer affect this node's readiness: no other node reaches more queue leaders");
@@ -70,19 +68,19 @@ public final class ReadinessMonitor implements AutoCloseable {
         return POLL_NANOS;
     }
 
-    private void compareWithPeers(ControlContext context) {
-        ClusterImage image = context.store().cluster();
-        ConnectivityReader reader = new ConnectivityReader(new ClusterView(context, peers), image);
+    private void compareWithPeers(ClusterView cluster) {
+        ClusterImage image = cluster.store().cluster();
+        ConnectivityReader reader = new ConnectivityReader(cluster, image);
         List<NodeReport> reports = reader.reports();
         rule.update(
-                context.store().localNode(),
+                cluster.store().localNode(),
                 image,
                 reader.fromReports(reports),
                 reports.stream()
                         .filter(ReadinessMonitor::acceptsClients)
                         .map(report -> new NodeName(report.node()))
                         .toList(),
-                context.peerLinks().hasAffectedClients());
+                cluster.peerLinks().hasAffectedClients());
     }
 
     private static boolean acceptsClients(NodeReport report) {

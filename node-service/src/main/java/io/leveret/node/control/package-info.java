@@ -1,4 +1,4 @@
-/** The node's HTTP API, used by the admin UI and the CLI. Start with {@link io.leveret.node.control.ControlApi}. */
+/** The node's HTTP API, used by the admin UI and the CLI. {@code ControlApi} assembles it. */
 @NullMarked
 package io.leveret.node.control;
 

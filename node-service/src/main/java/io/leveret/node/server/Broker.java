@@ -24,7 +24,6 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.StartupDefinitions;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.metrics.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.CloseStack;
@@ -124,7 +123,6 @@ final class Broker implements MemberCommands.OpenBroker {
     final DiskStallDetector stallDetector;
     private final DiskStallHandler stallHandler;
     private final BrokerComponents components;
-    private final ControlContext controlContext;
     private final NodeIdentity identity;
     private final EventLoops loops;
     private final MajorityFinder majorityFinder;
@@ -201,7 +199,6 @@ final class Broker implements MemberCommands.OpenBroker {
             if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
                 store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
             }
-            controlContext = ControlApiWiring.connect(components);
             isInitialized = true;
         } finally {
             if (!isInitialized) {
@@ -294,7 +291,7 @@ final class Broker implements MemberCommands.OpenBroker {
             await(store.propose(config.bootstrap().formCommand(definitions, randomness)), "the cluster to form");
         }
         metrics = new BrokerMetrics(
-                controlContext.statistics(),
+                components.statistics,
                 store,
                 replicas,
                 connections(),
@@ -316,11 +313,9 @@ final class Broker implements MemberCommands.OpenBroker {
             return;
         }
         if (definitions != null) {
-            definitions.load(controlContext);
-            controlContext
-                    .timeline()
-                    .recordSettingsChange(
-                            new TimelineEntry.Action("import", "definitions", "", String.valueOf(definitionsFile)));
+            definitions.load(components.definitions);
+            components.timeline.recordSettingsChange(
+                    new TimelineEntry.Action("import", "definitions", "", String.valueOf(definitionsFile)));
         }
         components.clients.start();
         components.bridges.start();
@@ -341,7 +336,7 @@ final class Broker implements MemberCommands.OpenBroker {
         stallDetector.addListener(stallHandler);
         stallDetector.start(faultHandler);
         register(dataDir.startProbe(stallDetector, faultHandler));
-        register(new PauseExpiryMonitor(store, controlContext.timeline(), loops.next(), clock))
+        register(new PauseExpiryMonitor(store, components.timeline, loops.next(), clock))
                 .start();
     }
 
@@ -366,7 +361,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private FeatureFlagManager startFeatureFlags() {
         return register(new FeatureFlagManager(
-                store, new FeatureFile(dataDir.path()), controlContext.version(), config.zone(), faultHandler));
+                store, new FeatureFile(dataDir.path()), components.deps.version(), config.zone(), faultHandler));
     }
 
     private void connectToCluster() throws IOException, InterruptedException, ExecutionException {
@@ -465,8 +460,8 @@ final class Broker implements MemberCommands.OpenBroker {
         return store;
     }
 
-    ControlContext controlContext() {
-        return controlContext;
+    BrokerComponents components() {
+        return components;
     }
 
     ConnectionRegistry connections() {
@@ -485,7 +480,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         connections().refusePermanently(SHUTDOWN_REASON);
         listeners().setSuspended(Suspension.SHUTDOWN, true);
-        controlContext.timeline().recordStopping();
+        components.timeline.recordStopping();
         // Use a timeout, so that an unresponsive client cannot delay the transfer of queue leadership.
         awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSyncTimeout());

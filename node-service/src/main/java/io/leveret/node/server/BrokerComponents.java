@@ -32,13 +32,23 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueueCopyDispatcher;
 import io.leveret.node.cluster.safety.SafetyLog;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.control.definitions.DefinitionSync;
+import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.PeerControlClient;
+import io.leveret.node.control.migration.MigrationDefinitionSync;
+import io.leveret.node.control.spi.ListenerControl;
+import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.timeline.Timeline;
+import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.crosscluster.ClusterPairManager;
 import io.leveret.node.crosscluster.LinkServer;
 import io.leveret.node.crosscluster.LinkServices;
 import io.leveret.node.crosscluster.ReplicationLinks;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.log.NodeLog;
+import io.leveret.node.metrics.LocalStatistics;
+import io.leveret.node.metrics.NodeInfo;
+import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskSpaceMonitor;
 import io.leveret.node.runtime.DiskStallDetector;
@@ -55,6 +65,7 @@ import io.leveret.node.server.coordination.ClusterAlarms;
 import io.leveret.node.server.coordination.ClusterPlanner;
 import io.leveret.node.server.coordination.ClusterUsage;
 import io.leveret.node.server.coordination.ConnectionEvictor;
+import io.leveret.node.server.coordination.LinkMonitor;
 import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,6 +116,12 @@ final class BrokerComponents {
     final ReplicationLinks links;
     final ClusterPairManager pairManager;
     final MessageMoveManager moves;
+    final LocalStatistics statistics;
+    final LocalLeaders leaders;
+    final ListenerControl listeners;
+    final LocalDefinitions definitions;
+    final SerialExecutor controlExecutor;
+    private final LinkMonitor peerLinks;
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
@@ -118,13 +135,7 @@ final class BrokerComponents {
         EventLoops loops = deps.loops();
         NodeClock clock = deps.clock();
         LocalReplicas replicas = deps.replicas();
-        queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
-                store,
-                replicas,
-                transport,
-                loops.next(),
-                clock,
-                config.publishDeadline().toNanos()));
+        queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
@@ -168,11 +179,36 @@ final class BrokerComponents {
         moves = newMoves(resources);
         resources.add(links);
         resources.add(pairManager);
+        statistics = newStatistics();
+        peerLinks = LinkMonitor.start(store, deps.voters(), transport, queues::usesQueuesLedBy, loops.next());
+        leaders = new ControlAdapters.ReplicatedQueues(replicas);
+        listeners = new ControlAdapters.NodeListeners(config, clients.listeners());
+        controlExecutor = loops.next();
+        definitions = connectDefinitions();
+    }
+
+    /** Lets the bridges import definitions from other clusters. */
+    private LocalDefinitions connectDefinitions() {
+        LocalDefinitions local = new LocalDefinitions(
+                deps.store(), deps.config().bootstrap().vhostInitializer(), deps.randomness(), deps.version());
+        bridges.setDefinitionsImporter(new DefinitionSync(local));
+        bridges.migrationSync().setTask(new MigrationDefinitionSync(deps.store(), local)::sync);
+        return local;
     }
 
     private MessageMoveManager newMoves(CloseStack resources) {
         WorkerPool worker = resources.add(new WorkerPool("move-filters", 1, MessageMoveManager.MAX_RUNNING_MOVES));
         return new MessageMoveManager(deps.config().nodeName(), deps.store(), deps.clock(), vhosts, pool, worker);
+    }
+
+    private ClusterQueueDirectory newQueueDirectory() {
+        return new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
+                deps.store(),
+                deps.replicas(),
+                deps.transport(),
+                deps.loops().next(),
+                deps.clock(),
+                deps.config().publishDeadline().toNanos()));
     }
 
     private SendSpool newSendSpool(CloseStack resources) throws IOException {
@@ -278,5 +314,41 @@ final class BrokerComponents {
                 .map(ClusterNode::name)
                 .filter(name -> !name.equals(store.localNode()))
                 .toList();
+    }
+
+    private LocalStatistics newStatistics() {
+        NodeConfig config = deps.config();
+        NodeInfo nodeInfo = new NodeInfo(
+                config.nodeName().value(),
+                deps.version(),
+                config.dataDirectory(),
+                List.of(NodeLog.location()),
+                config.stomp().plugins(),
+                (int) config.netTickTime().toSeconds(),
+                deps.clock().nanoTime(),
+                memoryMonitor::isHigh,
+                memoryMonitor::usedBytes,
+                memoryMonitor::limitBytes,
+                diskMonitor::isLow,
+                deps.diskStallDetector()::isStalled,
+                diskMonitor::freeBytes,
+                diskMonitor::limitBytes,
+                deps.replicas().budget()::bytes,
+                deps.journal()::statistics);
+        QueueChurn churn = new QueueChurn(config.nodeName(), vhosts::queueDeclareCount);
+        deps.store().addListener(churn);
+        return new LocalStatistics(
+                nodeInfo,
+                clients.connections(),
+                queues,
+                churn,
+                deps.clock(),
+                () -> !deps.store().hasMajority(),
+                deps.store()::image);
+    }
+
+    ClusterView clusterView(PeerControlClient peers) {
+        var sources = new ClusterView.ReportSources(statistics, leaders, listeners, planner);
+        return new ClusterView(deps.store(), deps.voters(), peerLinks, sources, peers);
     }
 }

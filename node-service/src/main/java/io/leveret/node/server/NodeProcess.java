@@ -3,7 +3,6 @@ package io.leveret.node.server;
 import io.leveret.model.QueueName;
 import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.metrics.prometheus.BrokerMetrics;
@@ -102,10 +101,11 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                 new MemberCommands(config, version, this, state, clusterJoin, directoryReset, directoryCheck, tls);
     }
 
-    @Override
-    public @Nullable ControlContext context() {
+    /** Returns the components of the running broker, or null while it is stopped, starting or stopping. */
+    @Nullable
+    BrokerComponents components() {
         Broker current = broker;
-        return current == null || state.isStarting() ? null : current.controlContext();
+        return current == null || state.isStarting() ? null : current.components();
     }
 
     /** Counts the orphaned messages that were set aside, even while stopped. Empty if they cannot be read. */

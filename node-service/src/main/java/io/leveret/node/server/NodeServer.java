@@ -4,7 +4,6 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.TlsSettings;
-import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.ReadinessMonitor;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
@@ -12,7 +11,6 @@ import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.TlsTerminatingProxy;
 import io.leveret.node.control.ports.PortCheck;
 import io.leveret.node.control.ports.PortMonitor;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.prometheus.MetricsServer;
 import io.leveret.node.runtime.CloseStack;
@@ -74,10 +72,11 @@ public final class NodeServer implements AutoCloseable {
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         ControlTls controlTls = new ControlTls(tls, config.isTlsRequired());
-        ReadinessMonitor readiness = resources.add(new ReadinessMonitor(process, peers, faultHandler));
+        ReadinessMonitor readiness = resources.add(new ReadinessMonitor(this::clusterView, faultHandler));
         ControlServer server = resources.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
-                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), controlTls),
+                new ControlApi(process::components)
+                        .servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), controlTls),
                 () -> isReady && !refusesClients() && readiness.isReady()));
         Consumer<InetSocketAddress> rebind = server::rebind;
         if (tls != null) {
@@ -131,15 +130,23 @@ public final class NodeServer implements AutoCloseable {
 
     /** Returns the clock offsets that the requests of the {@link PortMonitor} have measured. */
     private Map<String, Long> clockOffsets() {
-        ControlContext context = process.context();
-        return context == null ? Map.of() : new ClusterView(context, peers).clockOffsets();
+        ClusterView cluster = clusterView();
+        return cluster == null ? Map.of() : cluster.clockOffsets();
+    }
+
+    private @Nullable ClusterView clusterView() {
+        BrokerComponents broker = process.components();
+        return broker == null ? null : broker.clusterView(peers);
     }
 
     private boolean refusesClients() {
-        ControlContext context = process.context();
-        return context != null
-                && (context.listeners().isSuspended()
-                        || context.store().cluster().isDraining(context.store().localNode()));
+        BrokerComponents broker = process.components();
+        return broker != null
+                && (broker.listeners.isSuspended()
+                        || broker.deps
+                                .store()
+                                .cluster()
+                                .isDraining(broker.deps.store().localNode()));
     }
 
     /** See {@link NodeProcess#boot}. */

@@ -387,7 +387,7 @@ class BridgeLimitsTest {
         String last = channel.basicConsume("down", new DefaultConsumer(channel));
         channel.basicConsume("down", false, Map.of("x-priority", -1), new DefaultConsumer(channel));
         AtomicInteger told = new AtomicInteger();
-        QueueHandle queue = node.context().queues().find(QueueName.of(vhost, "down"));
+        QueueHandle queue = node.broker().queues().find(QueueName.of(vhost, "down"));
         queue.demand(told::incrementAndGet).toCompletableFuture().get();
 
         channel.basicCancel(first);

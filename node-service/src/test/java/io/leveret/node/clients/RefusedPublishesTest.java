@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.server.BrokerProbe;
 import io.leveret.node.server.NodeProcess;
 import io.leveret.node.server.WholeNodesTest;
 import java.util.Map;
@@ -19,7 +20,7 @@ class RefusedPublishesTest extends WholeNodesTest {
     void fullMemoryDelaysDeadLettersButDropsNone() throws Exception {
         Node node = new Node("a", Map.of());
         atOnce(NodeProcess::startBroker, node);
-        MessagePool pool = node.process.context().memory();
+        MessagePool pool = BrokerProbe.of(node.process).memory();
         try (Connection connection = node.connect();
                 MessagePool.Share others = pool.share(MessagePool.Use.DEAD_LETTERS)) {
             others.forceAcquire(pool.limit(MessagePool.Use.DEAD_LETTERS)); // the overdraft

@@ -6,6 +6,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.node.server.BrokerProbe;
 import io.leveret.node.server.NodeProcess;
 import io.leveret.node.server.WholeNodesTest;
 import java.io.FilterInputStream;
@@ -67,7 +68,7 @@ class StalledConsumersTest extends WholeNodesTest {
             consume(bystander, "bystander", bodies, passed);
             await().until(() -> passed.get() == messages);
             Node consumerNode = node;
-            await().until(() -> consumerNode.process.context().memory().bytes() <= 32 << 20);
+            await().until(() -> BrokerProbe.of(consumerNode.process).memory().bytes() <= 32 << 20);
             if (messages == 1) {
                 await().until(() -> spooledFiles(consumerNode) > 0);
             }
@@ -79,8 +80,8 @@ class StalledConsumersTest extends WholeNodesTest {
             mayRead.complete(null);
             stalled.forEach(Connection::abort);
         }
-        await().until(() ->
-                nodes.stream().allMatch(each -> each.process.context().memory().bytes() == 0));
+        await().until(() -> nodes.stream()
+                .allMatch(each -> BrokerProbe.of(each.process).memory().bytes() == 0));
     }
 
     private static int spooledFiles(Node node) {

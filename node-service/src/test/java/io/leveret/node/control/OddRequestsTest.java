@@ -57,7 +57,7 @@ class OddRequestsTest {
                     JSON.readTree(reply.body());
                 }
                 ControlFixture.expect(204, node.ask("DELETE", "/vhosts/a", ""));
-                await().until(() -> node.context().bridges().localBridges().isEmpty());
+                await().until(() -> node.broker().bridges().localBridges().isEmpty());
             }
         }
     }

@@ -8,6 +8,7 @@ import io.leveret.model.api.Operation;
 import io.leveret.model.api.Operations;
 import io.leveret.model.api.PeerOperations;
 import io.leveret.model.api.ProcessOperations;
+import io.leveret.node.server.ControlRoutes;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -32,9 +32,8 @@ import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.resource.cluster.HealthResource;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.spi.NodeControl;
@@ -143,43 +142,20 @@ class PeersTest {
         });
     }
 
-    private ControlContext scope() {
+    private ClusterView cluster() {
         servers.forEach((node, server) -> store.propose(new ClusterCommand.PutAddress(
                         new MemberAddress(
                                 node, "127.0.0.1", 1, 1, 1, server.getAddress().getPort()),
                         List.of()))
                 .toCompletableFuture()
                 .join());
-        return new ControlContext(
+        ListenerControl listeners = new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false);
+        return new ClusterView(
                 store,
                 null,
                 new ConnectedLinks(),
-                null,
-                null,
-                null,
-                null,
-                figures(),
-                null,
-                null,
-                (name, reason) -> false,
-                null,
-                null,
-                null,
-                null,
-                null,
-                List.of(),
-                null,
-                new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),
-                null,
-                null,
-                Map.of(),
-                List::of,
-                "1",
-                randomness,
-                null,
-                loops.next(),
-                null,
-                1);
+                new ClusterView.ReportSources(figures(), null, listeners, null),
+                peers);
     }
 
     private record ConnectedLinks() implements PeerLinkStatus {
@@ -204,8 +180,7 @@ class PeersTest {
         }
     }
 
-    private record FixedPorts(List<ListenerView> openListeners, boolean isSuspended)
-            implements ControlContext.Listeners {
+    private record FixedPorts(List<ListenerView> openListeners, boolean isSuspended) implements ListenerControl {
         @Override
         public CompletionStage<?> setSuspended(boolean areSuspended) {
             throw new UnsupportedOperationException();
@@ -260,10 +235,6 @@ class PeersTest {
                 () -> DefinitionsImage.EMPTY);
     }
 
-    private ClusterView cluster() {
-        return new ClusterView(scope(), peers);
-    }
-
     @Test
     void allPeersAreAskedForTheirPortsAtTheSameTime() {
         for (NodeName peer : PEERS) {
@@ -272,9 +243,7 @@ class PeersTest {
                     "/node/listeners",
                     "[{\"node\":\"" + peer + "\",\"protocol\":\"amqp\",\"ip_address\":\"::\",\"port\":5672}]");
         }
-        assertThat(OverviewResource.listeners(cluster()))
-                .extracting(ListenerView::node)
-                .containsExactly("a", "b", "c");
+        assertThat(cluster().listeners()).extracting(ListenerView::node).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -295,9 +264,7 @@ class PeersTest {
         bothAsked.countDown();
         servers.get(PEERS.get(0)).stop(0);
         MissingNodeCollector.reset();
-        assertThat(OverviewResource.listeners(cluster()))
-                .extracting(ListenerView::node)
-                .containsExactly("a", "c");
+        assertThat(cluster().listeners()).extracting(ListenerView::node).containsExactly("a", "c");
         assertThat(MissingNodeCollector.nodes()).containsExactly("b");
     }
 
@@ -357,9 +324,10 @@ class PeersTest {
     }
 
     private HandlerResponse handle(List<String> path) {
-        ControlContext scope = scope();
+        ClusterView cluster = cluster();
         Routes routes = new Routes();
-        new HealthResource(new ResourceContext(new Running(scope), peers, null), clock).addTo(routes);
+        new HealthResource(new ResourceContext(new Running(), peers, null, () -> cluster, null, null), clock, List::of)
+                .addTo(routes);
         Routes.Match match = routes.find("GET", path);
         return match.handler()
                 .handle(new ControlRequest(
@@ -372,7 +340,7 @@ class PeersTest {
                         new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
     }
 
-    private record Running(ControlContext context) implements NodeControl {
+    private record Running() implements NodeControl {
         @Override
         public String state() {
             return "running";

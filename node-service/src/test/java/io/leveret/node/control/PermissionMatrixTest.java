@@ -13,6 +13,7 @@ import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.ControlFixture.Reply;
+import io.leveret.node.server.ControlRoutes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.server.ControlFixture;
+import io.leveret.node.server.ControlRoutes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

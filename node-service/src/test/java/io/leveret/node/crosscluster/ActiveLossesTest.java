@@ -27,7 +27,7 @@ class ActiveLossesTest extends TwoClusters {
 
     /** As after a fault of its only replica, which deletes a queue that is not durable. */
     private void lose(String queue) {
-        MetadataStore store = first.context().store();
+        MetadataStore store = first.broker().store();
         QueuePlacement lost = store.cluster().placement(QueueName.of(vhost, queue));
         store.propose(new ClusterCommand.Rebuild(List.of(new ClusterCommand.Rebuild.Step(
                         lost.incarnation(),

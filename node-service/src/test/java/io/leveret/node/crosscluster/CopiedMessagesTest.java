@@ -108,7 +108,7 @@ class CopiedMessagesTest extends TwoClusters {
             active.basicPublish("", "backlog", MessageProperties.PERSISTENT_BASIC, new byte[500_000]);
         }
         active.waitForConfirmsOrDie(SOON.toMillis());
-        MessagePool pool = second.context().memory();
+        MessagePool pool = second.broker().memory();
 
         try (MessagePool.Share overdrawn = pool.share(MessagePool.Use.JOBS);
                 MessagePool.Share other = pool.share(MessagePool.Use.JOBS)) {

@@ -61,7 +61,7 @@ class TakeoverTest extends TwoClusters {
     }
 
     private List<String> queues(ControlFixture node) {
-        return node.context().store().image().queues(new VhostName(vhost)).values().stream()
+        return node.broker().store().image().queues(new VhostName(vhost)).values().stream()
                 .map(each -> each.name().value())
                 .toList();
     }
@@ -115,7 +115,7 @@ class TakeoverTest extends TwoClusters {
 
     private void awaitFederationName() {
         await().atMost(SOON)
-                .until(() -> third.context()
+                .until(() -> third.broker()
                                 .store()
                                 .image()
                                 .vhostSettings(new VhostName(vhost))
@@ -159,16 +159,16 @@ class TakeoverTest extends TwoClusters {
             follow(mixed, first);
             await().atMost(SOON)
                     .until(() ->
-                            first.context().store().image().vhostSettings(name).federationName() != null);
+                            first.broker().store().image().vhostSettings(name).federationName() != null);
             caughtUp(mixed);
-            assertThat(mixed.context().store().image().vhostSettings(name).federationName())
+            assertThat(mixed.broker().store().image().vhostSettings(name).federationName())
                     .isNull();
 
             mixed.define(FeatureFlags.changeToEnable(Feature.STANDBY_VERIFY.flag()));
 
             await().atMost(SOON)
                     .until(() ->
-                            mixed.context().store().image().vhostSettings(name).federationName() != null);
+                            mixed.broker().store().image().vhostSettings(name).federationName() != null);
             ok(mixed, "DELETE", "/vhosts/$", "");
         }
     }
@@ -182,7 +182,7 @@ class TakeoverTest extends TwoClusters {
         VhostName name = new VhostName(vhost);
         first.define(new DefinitionChange.SetReplication(
                 name,
-                first.context()
+                first.broker()
                         .store()
                         .image()
                         .replication(name)

@@ -163,7 +163,7 @@ abstract class TwoClusters {
     }
 
     VhostReplicationState replication(ControlFixture node) {
-        return node.context().store().image().replication(new VhostName(vhost));
+        return node.broker().store().image().replication(new VhostName(vhost));
     }
 
     void promote(ControlFixture passive) {

@@ -238,7 +238,7 @@ class VhostRoleChangerTest extends TwoClusters {
         follow(second, first);
         cutLink();
         publish(active, "q", 100, 105);
-        long successor = second.context()
+        long successor = second.broker()
                 .store()
                 .image()
                 .replication(new VhostName(vhost))
@@ -275,7 +275,7 @@ class VhostRoleChangerTest extends TwoClusters {
 
         await().atMost(SOON).until(() -> get(second, "/parameters/shovel/$").isEmpty());
         caughtUp(second);
-        assertThat(first.context().store().image().internalQueues(new VhostName(vhost)))
+        assertThat(first.broker().store().image().internalQueues(new VhostName(vhost)))
                 .isEmpty();
         assertThat(setAside(second).get("q").path("messages").asInt()).isEqualTo(3);
         JsonNode shovel = get(second, "/shovels/$").path(0);

@@ -27,10 +27,8 @@ import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.context.ReplicationSettings;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.journal.FileJournal;
@@ -77,7 +75,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
-    private final ControlContext scope;
+    private final BrokerComponents parts;
     public final DiskStallDetector stallDetector = new DiskStallDetector(Duration.ofMillis(100), new SystemClock());
     private final ClusterQueueDirectory queues;
     public final int port;
@@ -122,7 +120,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 store, journal, transport, loops.all(), clock, quickTicks(config), NodeRole.BROKER));
         replicas.recover();
         setAside = new SetAsideStore(directory, clock);
-        BrokerComponents parts = new BrokerComponents(
+        parts = new BrokerComponents(
                 new BrokerComponents.Dependencies(
                         config,
                         "1.2.3",
@@ -143,7 +141,6 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 faults);
         queues = parts.queues;
         amqp = parts.clients;
-        scope = ControlApiWiring.connect(parts);
         metadata.apply(BootstrapDefinitions.formCommand("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
 
         replicas.applyRetention(StoredMetadata.NONE, false, setAside);
@@ -154,7 +151,8 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         opened.add(stallDetector).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
-                        ControlApi.servlet(this, SECRET, clock, randomness, ControlTls.NONE),
+                        new ControlApi(() -> isStopped ? null : parts)
+                                .servlet(this, SECRET, clock, randomness, ControlTls.NONE),
                         () -> !isStopped))
                 .port();
     }
@@ -269,9 +267,8 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         }
     }
 
-    @Override
-    public ControlContext context() {
-        return isStopped ? null : scope;
+    public BrokerProbe broker() {
+        return BrokerProbe.of(parts);
     }
 
     @Override

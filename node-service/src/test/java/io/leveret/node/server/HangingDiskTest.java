@@ -111,7 +111,7 @@ class HangingDiskTest {
     }
 
     private static MetadataStore store(Broker broker) {
-        return broker.controlContext().store();
+        return broker.store();
     }
 
     private static void change(Broker broker, DefinitionChange change) throws Exception {

@@ -92,7 +92,7 @@ class NodeProcessTest {
                 new NodeProcess(config, (what, cause) -> fatal.add(what + ": " + cause), "1", null, isReady -> {});
 
         process.startBroker();
-        DefinitionsImage image = process.context().store().image();
+        DefinitionsImage image = BrokerProbe.of(process).store().image();
         assertThat(image.users()).containsOnlyKeys(new UserName("shop"));
         assertThat(image.queue(new QueueName(new VhostName("/"), "orders"))).isNotNull();
         process.stopBroker();
@@ -114,7 +114,7 @@ class NodeProcessTest {
         NodeProcess process = new NodeProcess(config, (what, cause) -> {}, "1", null, isReady -> {});
         for (int start = 1; start <= 2; start++) {
             process.startBroker();
-            DefinitionsImage image = process.context().store().image();
+            DefinitionsImage image = BrokerProbe.of(process).store().image();
             process.stopBroker();
             assertThat(image.vhostSettings(new VhostName("ledger")).isProtected())
                     .as("start %d", start)
@@ -133,16 +133,16 @@ class NodeProcessTest {
         owner.startBroker();
         DefinitionChange change =
                 new DefinitionChange.PutVhost(new VhostDefinition(new VhostName("kept"), "", List.of()));
-        owner.context().store().submit(change).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        BrokerProbe.of(owner).store().submit(change).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         CompletableFuture<Void> start = CompletableFuture.runAsync(waiting::startBroker);
         await().until(() -> waiting.state().equals("waiting"));
-        assertThat(waiting.context()).isNull();
+        assertThat(waiting.components()).isNull();
         owner.stopBroker();
         start.get(60, TimeUnit.SECONDS);
 
         assertThat(readiness).containsExactly(true);
-        assertThat(waiting.context().store().image().vhosts()).containsKey(new VhostName("kept"));
+        assertThat(BrokerProbe.of(waiting).store().image().vhosts()).containsKey(new VhostName("kept"));
         waiting.stopBroker();
         assertThat(fatal).isEmpty();
     }

@@ -13,7 +13,6 @@ import io.leveret.node.LoggedErrors;
 import io.leveret.node.SignedRequests;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.runtime.SecureRandomness;
@@ -83,8 +82,13 @@ public abstract class WholeNodesTest {
         public void listen() throws Exception {
             server = new ControlServer(
                     new InetSocketAddress(address.host(), address.controlPort()),
-                    ControlApi.servlet(
-                            process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness(), ControlTls.NONE),
+                    new ControlApi(process::components)
+                            .servlet(
+                                    process,
+                                    ControlFixture.SECRET,
+                                    new SystemClock(),
+                                    new SecureRandomness(),
+                                    ControlTls.NONE),
                     () -> true);
         }
 
@@ -122,7 +126,7 @@ public abstract class WholeNodesTest {
         }
 
         public RatisMetadataStore store() {
-            return (RatisMetadataStore) process.context().store();
+            return (RatisMetadataStore) BrokerProbe.of(process).store();
         }
 
         public void awaitMembers(String... names) {

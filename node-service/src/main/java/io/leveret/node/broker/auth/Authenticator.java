@@ -54,6 +54,10 @@ public final class Authenticator implements AutoCloseable {
         externalBackends.values().forEach(ResilientAuthBackend::startProbing);
     }
 
+    public Permissions permissions() {
+        return permissions;
+    }
+
     /** Returns this node's login statistics, for listings. Each protocol server records its own attempts. */
     public LoginAttempts attempts() {
         return attempts;

@@ -8,7 +8,6 @@ import io.leveret.node.bridge.plan.ApiAddress;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.spi.ControlContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +29,13 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
     private static final List<String> VHOST_SECTIONS =
             List.of(PERMISSIONS, "topic_permissions", "policies", "queues", "exchanges", "bindings");
 
-    private final ControlContext context;
+    private final LocalDefinitions definitions;
 
     /** HTTP clients for the active cluster's API. Holds one per address configured since this node started. */
     private final Map<ApiAddress, SourceClusterApi> clusters = new ConcurrentHashMap<>();
 
-    public DefinitionSync(ControlContext context) {
-        this.context = context;
+    public DefinitionSync(LocalDefinitions definitions) {
+        this.definitions = definitions;
     }
 
     @Override
@@ -48,16 +47,14 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
                 clusters.put(api, remoteApi);
             }
             ObjectNode missing = filterByVhost(remoteApi.get("/api/definitions"), vhost);
-            ObjectNode local = filterByVhost(
-                    Json.parse(Json.toBytes(
-                            DefinitionsExport.exportAll(context.store().image(), context.version()))),
-                    vhost);
+            ObjectNode local = filterByVhost(definitions.export(), vhost);
             missing.properties().forEach(section -> {
                 Set<JsonNode> localObjects =
                         new HashSet<>(local.path(section.getKey()).values());
                 ((ArrayNode) section.getValue()).removeIf(localObjects::contains);
             });
-            List<String> errors = DefinitionsImport.plan(context, DefinitionsFile.of(missing), null)
+            List<String> errors = definitions
+                    .planImport(DefinitionsFile.of(missing), null)
                     .apply(Definitions.INTERNAL_AUTHOR)
                     .report()
                     .faults();

@@ -10,10 +10,12 @@ import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.definitions.ImportPlan.Step;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.VhostInitializer;
+import io.leveret.node.runtime.Randomness;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -63,16 +65,20 @@ public final class DefinitionsImport {
         this.review = review;
     }
 
-    /** Plans an import. {@code importer}, if not null, is granted all permissions in the vhosts that it creates. */
-    public static DefinitionsImport plan(ControlContext context, DefinitionsFile file, @Nullable UserName importer) {
-        ClusterImage cluster = Await.result(context.store().clusterUpToDate());
+    static DefinitionsImport plan(
+            MetadataStore store,
+            VhostInitializer vhostInitializer,
+            Randomness randomness,
+            DefinitionsFile file,
+            @Nullable UserName importer) {
+        ClusterImage cluster = Await.result(store.clusterUpToDate());
         Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
         ImportNotes notes = new ImportNotes(nodes, file);
         SettingsImportPlanner settings = new SettingsImportPlanner(file, plan, notes, new FeatureFlags(cluster));
-        new AccessImportPlanner(file, plan, context.vhostInitializer(), context.randomness()).planAll(importer);
+        new AccessImportPlanner(file, plan, vhostInitializer, randomness).planAll(importer);
         settings.planBeforeQueues();
         new TopologyImportPlanner(plan, notes).planAll(file);
         settings.planAfterQueues();
@@ -80,7 +86,7 @@ public final class DefinitionsImport {
         PatternReview.addNotes(file);
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
         review.notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
-        return new DefinitionsImport(context.store(), file, plan, review);
+        return new DefinitionsImport(store, file, plan, review);
     }
 
     /** Returns all data nodes, including those that are down or still starting. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -25,20 +26,24 @@ import tools.jackson.databind.JsonNode;
  */
 public final class DefinitionsResource {
     private final ResourceContext resources;
+    private final Supplier<String> version;
+    private final Supplier<LocalDefinitions> localDefinitions;
 
     /** Imports in progress on this node. Holds at most one entry per HTTP server thread. */
     private final Map<ControlRequest, ImportProgress> activeImports = new ConcurrentHashMap<>();
 
-    public DefinitionsResource(ResourceContext resources) {
+    public DefinitionsResource(
+            ResourceContext resources, Supplier<String> version, Supplier<LocalDefinitions> localDefinitions) {
         this.resources = resources;
+        this.version = version;
+        this.localDefinitions = localDefinitions;
     }
 
     public void addTo(Routes routes) {
         routes.add(
                         DefinitionOperations.EXPORT,
                         request -> HandlerResponse.ok(DefinitionsExport.exportAll(
-                                resources.cluster().image().definitions(),
-                                resources.context().version())))
+                                resources.cluster().image().definitions(), version.get())))
                 .add(DefinitionOperations.EXPORT_VHOST, this::exportVhost)
                 .add(DefinitionOperations.IMPORT, request -> importAll(request, null))
                 .add(DefinitionOperations.IMPORT_VHOST, this::importVhost)
@@ -85,10 +90,12 @@ public final class DefinitionsResource {
             throw ControlApiException.badRequest("failed_to_parse_json");
         }
         DefinitionsFile definitions = new DefinitionsFile(vhost).add("", file);
-        DefinitionsImport plan = DefinitionsImport.plan(
-                resources.requireWritable(),
-                request.flag("restore") ? definitions : definitions.skipReservedQueues(),
-                request.permissionHolder());
+        resources.requireWritable();
+        DefinitionsImport plan = localDefinitions
+                .get()
+                .planImport(
+                        request.flag("restore") ? definitions : definitions.skipReservedQueues(),
+                        request.permissionHolder());
         boolean isDryRun = request.flag("dry-run");
         boolean includeReport = isDryRun || request.flag("report");
         if (plan.hasRefusedEntries()) {
@@ -104,7 +111,7 @@ public final class DefinitionsResource {
             plan.apply(request.author(), done -> progress.accept(done, plan.changeCount()))
                     .log("user '" + request.author() + "'");
             // Wait for all nodes even if nothing was submitted: an earlier import may still be propagating.
-            Await.result(resources.requireWritable().store().whenPropagated());
+            Await.result(resources.requireWritable().whenPropagated());
         }
         ImportReport report = plan.report();
         return (includeReport ? HandlerResponse.ok(report) : HandlerResponse.noContent())

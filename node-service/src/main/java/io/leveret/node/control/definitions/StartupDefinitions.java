@@ -6,7 +6,6 @@ import io.leveret.model.json.NotJsonException;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.spi.ControlContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,9 +86,9 @@ public final class StartupDefinitions {
     }
 
     /** Imports the definitions, waits until they are applied, and logs the result. Throws if any object is invalid. */
-    public void load(ControlContext context) throws IOException {
+    public void load(LocalDefinitions target) throws IOException {
         try {
-            DefinitionsImport plan = DefinitionsImport.plan(context, definitions, null);
+            DefinitionsImport plan = target.planImport(definitions, null);
             if (plan.hasRefusedEntries()) {
                 throw new IOException(
                         path + ": " + String.join("; ", plan.report().faults()));

@@ -8,12 +8,10 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.control.definitions.DefinitionsExport;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.definitions.DefinitionsFile;
-import io.leveret.node.control.definitions.DefinitionsImport;
+import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.ControlApiException;
-import io.leveret.node.control.http.Json;
-import io.leveret.node.control.spi.ControlContext;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -30,18 +28,20 @@ public final class MigrationDefinitionSync {
     private static final String DEFINITIONS_PATH = "/api/definitions";
     private static final int MAX_ERRORS_PER_KIND = 20;
 
-    private final ControlContext context;
+    private final MetadataStore store;
+    private final LocalDefinitions definitions;
     private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(List.of());
     /** Start time and direction of the migration being synchronised, used to detect a new or reversed migration. */
     private List<Object> currentKey = List.of();
 
-    public MigrationDefinitionSync(ControlContext context) {
-        this.context = context;
+    public MigrationDefinitionSync(MetadataStore store, LocalDefinitions definitions) {
+        this.store = store;
+        this.definitions = definitions;
     }
 
     /** Runs one synchronisation, and returns an error message for each definition that could not be copied. */
     public List<String> sync() {
-        ClusterImage image = context.store().cluster();
+        ClusterImage image = store.cluster();
         Migration migration = image.definitions().internal().migration();
         if (migration == null
                 || !isFirstNode(image)
@@ -78,16 +78,16 @@ public final class MigrationDefinitionSync {
                 .filter(ClusterNode::canHoldQueues)
                 .map(ClusterNode::name)
                 .findFirst()
-                .equals(Optional.of(context.store().localNode()));
+                .equals(Optional.of(store.localNode()));
     }
 
     private List<String> sync(Migration migration, SourceClusterApi api) throws MigrationException {
         JsonNode remote = api.get(DEFINITIONS_PATH);
-        JsonNode local = Json.parse(DefinitionsExport.toJson(context.store().image(), context.version()));
+        JsonNode local = definitions.export();
         JsonNode source = migration.isReverse() ? local : remote;
         ObjectNode toCopy = changeFilter.selectChanges(source, migration.isReverse() ? remote : local);
         // Fetching definitions can be slow. Copy nothing if the migration has ended or been reversed meanwhile.
-        Migration current = context.store().image().internal().migration();
+        Migration current = store.image().internal().migration();
         if (current == null || current.isReverse() != migration.isReverse()) {
             return List.of();
         }
@@ -95,7 +95,8 @@ public final class MigrationDefinitionSync {
                 ? Map.of()
                 : migration.isReverse()
                         ? importRemotely(api, toCopy)
-                        : DefinitionsImport.plan(context, DefinitionsFile.of(toCopy), null)
+                        : definitions
+                                .planImport(DefinitionsFile.of(toCopy), null)
                                 .apply(Definitions.INTERNAL_AUTHOR)
                                 .omissionReasons();
         changeFilter.completeRound(source, omitted.keySet());

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +39,14 @@ final class MigrationDrainCheck {
     private final ResourceContext resources;
     private final MigrationStatus status;
     private final NodeClock clock;
+    private final Supplier<BridgeManager> bridges;
 
-    MigrationDrainCheck(ResourceContext resources, MigrationStatus status, NodeClock clock) {
+    MigrationDrainCheck(
+            ResourceContext resources, MigrationStatus status, NodeClock clock, Supplier<BridgeManager> bridges) {
         this.resources = resources;
         this.status = status;
         this.clock = clock;
+        this.bridges = bridges;
     }
 
     void addTo(Routes routes) {
@@ -52,24 +56,23 @@ final class MigrationDrainCheck {
     }
 
     private HandlerResponse syncDefinitions() {
-        return HandlerResponse.ok(resources.context().bridges().migrationSync().runNow());
+        return HandlerResponse.ok(bridges.get().migrationSync().runNow());
     }
 
     private HandlerResponse suspend() {
-        resources.context().bridges().suspendMigration(MAX_SUSPENSION);
+        bridges.get().suspendMigration(MAX_SUSPENSION);
         long startNanos = clock.nanoTime();
         do {
             sleep(POLL_INTERVAL_MILLIS);
             if (clock.nanoTime() - startNanos > CLOSE_TIMEOUT_NANOS) {
                 throw notFinished("the bridges on " + resources.store().localNode() + " did not close in time");
             }
-        } while (resources.context().bridges().localBridges().stream()
-                .anyMatch(bridge -> BridgeManager.isSuspendable(bridge.plan())));
+        } while (bridges.get().localBridges().stream().anyMatch(bridge -> BridgeManager.isSuspendable(bridge.plan())));
         return HandlerResponse.noContent();
     }
 
     private HandlerResponse resume() {
-        resources.context().bridges().suspendMigration(Duration.ZERO);
+        bridges.get().suspendMigration(Duration.ZERO);
         return HandlerResponse.noContent();
     }
 

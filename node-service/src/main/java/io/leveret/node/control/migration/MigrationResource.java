@@ -11,6 +11,7 @@ import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
+import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.migration.ExternalUserCheck;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationPlanner;
@@ -25,6 +26,7 @@ import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.definitions.DefinitionsFile;
 import io.leveret.node.control.definitions.DefinitionsImport;
+import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -46,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -62,15 +65,26 @@ public final class MigrationResource {
 
     private final ResourceContext resources;
     private final NodeClock clock;
+    private final Supplier<BridgeManager> bridges;
+    private final Supplier<Authenticator> authenticator;
+    private final Supplier<LocalDefinitions> localDefinitions;
 
-    public MigrationResource(ResourceContext resources, NodeClock clock) {
+    public MigrationResource(
+            ResourceContext resources,
+            NodeClock clock,
+            Supplier<BridgeManager> bridges,
+            Supplier<Authenticator> authenticator,
+            Supplier<LocalDefinitions> localDefinitions) {
         this.resources = resources;
         this.clock = clock;
+        this.bridges = bridges;
+        this.authenticator = authenticator;
+        this.localDefinitions = localDefinitions;
     }
 
     public void addTo(Routes routes) {
-        MigrationStatus status = new MigrationStatus(resources);
-        MigrationDrainCheck drainCheck = new MigrationDrainCheck(resources, status, clock);
+        MigrationStatus status = new MigrationStatus(resources, bridges);
+        MigrationDrainCheck drainCheck = new MigrationDrainCheck(resources, status, clock, bridges);
         status.addTo(routes);
         drainCheck.addTo(routes);
         routes.add(MigrationOperations.CHECK, this::check)
@@ -102,9 +116,12 @@ public final class MigrationResource {
     }
 
     private List<MigrationFinding> loginFindings(JsonNode definitions, JsonNode connections, JsonNode nodes) {
-        Authenticator authenticator = resources.context().authenticator();
         return ExternalUserCheck.findings(
-                definitions, connections, nodes, authenticator.chain(), authenticator.expiryGrace());
+                definitions,
+                connections,
+                nodes,
+                authenticator.get().chain(),
+                authenticator.get().expiryGrace());
     }
 
     private HandlerResponse check(ControlRequest request) {
@@ -157,7 +174,7 @@ public final class MigrationResource {
     }
 
     private DefinitionsImport plan(JsonNode file) {
-        return DefinitionsImport.plan(resources.context(), DefinitionsFile.of(file), null);
+        return localDefinitions.get().planImport(DefinitionsFile.of(file), null);
     }
 
     /** Sums a field over all queues. Returns null if any queue lacks it, as when statistics are disabled. */

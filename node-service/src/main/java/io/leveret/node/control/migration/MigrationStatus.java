@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a migration's progress, from the status of its bridges on all nodes and the messages left to move. */
@@ -38,9 +39,11 @@ final class MigrationStatus {
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final ResourceContext resources;
+    private final Supplier<BridgeManager> bridges;
 
-    MigrationStatus(ResourceContext resources) {
+    MigrationStatus(ResourceContext resources, Supplier<BridgeManager> bridges) {
         this.resources = resources;
+        this.bridges = bridges;
     }
 
     void addTo(Routes routes) {
@@ -49,14 +52,10 @@ final class MigrationStatus {
                 .add(PeerOperations.MIGRATION_ERRORS, request -> HandlerResponse.ok(syncErrors()));
     }
 
-    private BridgeManager bridges() {
-        return resources.context().bridges();
-    }
-
     /** Returns the status of this node's migration bridges. Unacknowledged messages count as not yet moved. */
     List<MovingQueue> localLinks() {
         List<MovingQueue> rows = new ArrayList<>();
-        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+        for (BridgeManager.RunningBridge bridge : bridges.get().localBridges()) {
             if (bridge.plan() instanceof MigrationLink link) {
                 Snapshot progress = bridge.progress();
                 rows.add(new MovingQueue(
@@ -85,11 +84,11 @@ final class MigrationStatus {
     }
 
     private List<Endpoint> endpoints() {
-        return bridges().connections().endpoints(MigrationLink.CONNECTION_NAME);
+        return bridges.get().connections().endpoints(MigrationLink.CONNECTION_NAME);
     }
 
     private List<String> syncErrors() {
-        return bridges().migrationSync().errors();
+        return bridges.get().migrationSync().errors();
     }
 
     /** Collects the status from all nodes and the remote cluster. {@code isFinalCheck} requests exact counts. */
@@ -102,7 +101,7 @@ final class MigrationStatus {
             displayAddress = api.baseUrl();
             backlog = migration.isReverse()
                     ? LocalBacklogScanner.scan(resources.cluster())
-                    : new RemoteBacklogScanner(migration, api, bridges().connections(), isFinalCheck)
+                    : new RemoteBacklogScanner(migration, api, bridges.get().connections(), isFinalCheck)
                             .scan(() -> resources
                                     .cluster()
                                     .collectAll(

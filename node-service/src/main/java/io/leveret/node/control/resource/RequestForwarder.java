@@ -48,11 +48,11 @@ public final class RequestForwarder {
     }
 
     public List<NodeName> otherLiveNodes() {
-        return image.otherLiveNodes(cluster.context().store().localNode());
+        return image.otherLiveNodes(cluster.store().localNode());
     }
 
     private boolean isSelf(NodeName node) {
-        return node.equals(cluster.context().store().localNode());
+        return node.equals(cluster.store().localNode());
     }
 
     public QueuePlacement requireQueue(QueueName name) {

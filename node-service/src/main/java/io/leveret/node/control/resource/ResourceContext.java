@@ -3,11 +3,13 @@ package io.leveret.node.control.resource;
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
@@ -18,15 +20,18 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.Tickets;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.DiscoveryClient;
 import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.control.view.ClusterView;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shared context of all API resources: access to the running broker, and helpers for changing definitions. */
+/**
+ * The checks and metadata operations that all API resources share. A method that needs the broker rejects the request
+ * with 503 while it is stopped. Thread-safe.
+ */
 public final class ResourceContext {
     /** leveretctl matches on this text to detect a running process whose broker is stopped. */
     public static final String BROKER_STOPPED = "the broker on this node is stopped";
@@ -34,11 +39,23 @@ public final class ResourceContext {
     private final NodeControl node;
     private final PeerControlClient peers;
     private final Tickets tickets;
+    private final Supplier<ClusterView> cluster;
+    private final Supplier<VirtualHosts> vhosts;
+    private final Supplier<Authenticator> authenticator;
 
-    public ResourceContext(NodeControl node, PeerControlClient peers, Tickets tickets) {
+    public ResourceContext(
+            NodeControl node,
+            PeerControlClient peers,
+            Tickets tickets,
+            Supplier<ClusterView> cluster,
+            Supplier<VirtualHosts> vhosts,
+            Supplier<Authenticator> authenticator) {
         this.tickets = tickets;
         this.node = node;
         this.peers = peers;
+        this.cluster = cluster;
+        this.vhosts = vhosts;
+        this.authenticator = authenticator;
     }
 
     public DiscoveryClient discoveryClient() {
@@ -57,23 +74,14 @@ public final class ResourceContext {
         return node;
     }
 
-    /** Returns the running broker's context, or rejects the request with 503 if the broker is stopped. */
-    public ControlContext context() {
-        ControlContext context = node.context();
-        if (context == null) {
-            throw ControlApiException.unavailable(BROKER_STOPPED);
-        }
-        return context;
-    }
-
     public MetadataStore store() {
-        return context().store();
+        return cluster().store();
     }
 
     /** Returns the caller's permissions. If the request's vhost does not exist, fails with 404 rather than 401. */
     public PermissionChecker permissions(ControlRequest request) {
         if (request.login() != null
-                && context().store().image().vhost(request.vhost()) == null
+                && store().image().vhost(request.vhost()) == null
                 && cluster().image().definitions().vhost(request.vhost()) == null) {
             throw ControlApiException.vhostNotFound();
         }
@@ -88,8 +96,8 @@ public final class ResourceContext {
     /** Returns a permission checker that blocks on auth backends. A null login (the CLI) has full access. */
     public PermissionChecker permissionsOf(@Nullable Login login) {
         return login == null
-                ? new PermissionChecker(context().permissions(), null)
-                : context().authenticator().checkerFor(login).blocking(Await::result);
+                ? new PermissionChecker(authenticator.get().permissions(), null)
+                : authenticator.get().checkerFor(login).blocking(Await::result);
     }
 
     /**
@@ -111,17 +119,17 @@ public final class ResourceContext {
     }
 
     public ClusterView cluster() {
-        return new ClusterView(context(), peers);
+        return cluster.get();
     }
 
     /** Submits a metadata change as the calling user. Fails fast with 503 if this node has no majority. */
     public Outcome submit(ControlRequest request, DefinitionChange change) {
-        return Await.outcome(requireWritable().store().submit(change, request.author()));
+        return Await.outcome(requireWritable().submit(change, request.author()));
     }
 
     /** Submits a metadata change that is attributed to the broker's internal user rather than to the caller. */
     public Outcome submit(DefinitionChange change) {
-        return Await.outcome(requireWritable().store().submit(change));
+        return Await.outcome(requireWritable().submit(change));
     }
 
     /** Submits a change as the calling user, and responds with 201 if it created an object, or else 204. */
@@ -129,26 +137,26 @@ public final class ResourceContext {
         return HandlerResponse.createdOrNoContent(submit(request, change).kind() == Outcome.Kind.CREATED);
     }
 
-    public ControlContext requireWritable() {
-        ControlContext context = context();
-        if (!context.store().hasMajority()) {
+    public MetadataStore requireWritable() {
+        MetadataStore store = store();
+        if (!store.hasMajority()) {
             throw ControlApiException.unavailable(
                     "this node has no majority of the cluster: too many nodes are down or unreachable");
         }
-        return context;
+        return store;
     }
 
     /** Like {@link #requireWritable}, but also rejects the request with 503 if this node is in maintenance mode. */
-    public ControlContext requireInService() {
-        ControlContext context = requireWritable();
-        if (context.store().cluster().isDraining(context.store().localNode())) {
+    public void requireInService() {
+        MetadataStore store = requireWritable();
+        if (store.cluster().isDraining(store.localNode())) {
             throw ControlApiException.unavailable("this node is in maintenance mode: run revive to end it");
         }
-        return context;
     }
 
     public VirtualHost vhost(VhostName name) {
-        VirtualHost vhost = Await.result(requireWritable().vhosts().lookUp(name));
+        requireWritable();
+        VirtualHost vhost = Await.result(vhosts.get().lookUp(name));
         if (vhost == null) {
             throw ControlApiException.vhostNotFound();
         }
@@ -171,7 +179,7 @@ public final class ResourceContext {
 
     /** Enables the feature flag if necessary, or rejects the request if a member is too old to support it. */
     public void requireFeature(Feature feature) {
-        if (new FeatureFlags(context().store().cluster()).isEnabled(feature)) {
+        if (new FeatureFlags(store().cluster()).isEnabled(feature)) {
             return;
         }
         List<NodeName> outdated = new FeatureFlags(cluster().image()).nodesLacking(feature);

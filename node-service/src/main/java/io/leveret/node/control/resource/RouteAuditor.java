@@ -13,13 +13,13 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.timeline.Timeline;
 import io.leveret.node.runtime.FaultIsolation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,17 +46,17 @@ public final class RouteAuditor {
     private static final int UNAVAILABLE = 503;
     private static final JsonNode NOT_STORED = Json.parse(Result.NOT_STORED.getBytes(StandardCharsets.UTF_8));
 
-    private final ResourceContext resources;
     private final Routes routes;
+    private final Supplier<@Nullable Timeline> currentTimeline;
 
-    private RouteAuditor(ResourceContext resources, Routes routes) {
-        this.resources = resources;
+    private RouteAuditor(Routes routes, Supplier<@Nullable Timeline> currentTimeline) {
         this.routes = routes;
+        this.currentTimeline = currentTimeline;
     }
 
     /** Returns the routes with auditing added to those whose operation declares it. */
-    public static Routes wrap(Routes routes, ResourceContext resources) {
-        RouteAuditor auditor = new RouteAuditor(resources, routes);
+    public static Routes wrap(Routes routes, Supplier<@Nullable Timeline> currentTimeline) {
+        RouteAuditor auditor = new RouteAuditor(routes, currentTimeline);
         return routes.wrapHandlers((operation, handler) ->
                 operation.audit() == null ? handler : request -> auditor.handle(operation, handler, request));
     }
@@ -86,11 +86,11 @@ public final class RouteAuditor {
 
     @SuppressWarnings("IllegalCatch") // the failure is recorded and rethrown
     private HandlerResponse handle(Operation<?> operation, Routes.Handler handler, ControlRequest request) {
-        ControlContext context = resources.node().context();
-        if (context == null || via(request).equals(Author.NODE) || isDryRun(operation, request)) {
+        Timeline timeline = currentTimeline.get();
+        if (timeline == null || via(request).equals(Author.NODE) || isDryRun(operation, request)) {
             return handler.handle(request);
         }
-        Recording recording = new Recording(operation, request, context);
+        Recording recording = new Recording(operation, request, timeline);
         HandlerResponse response;
         try {
             response = handler.handle(request);
@@ -128,12 +128,12 @@ public final class RouteAuditor {
         private final Timeline.Position position;
         private final @Nullable JsonNode before;
 
-        Recording(Operation<?> operation, ControlRequest request, ControlContext context) {
+        Recording(Operation<?> operation, ControlRequest request, Timeline timeline) {
             this.audit = Objects.requireNonNull(operation.audit());
             this.getter = operation.auditedState();
             this.request = request;
-            this.timeline = context.timeline();
-            this.localNode = context.store().localNode().value();
+            this.timeline = timeline;
+            this.localNode = timeline.localNode().value();
             this.position = timeline.nextPosition();
             this.before = audit.recordsBody() ? null : captureState();
         }

@@ -16,12 +16,6 @@ public record ListenerCertificates(
         String caFile,
         List<Instant> caExpiryTimes) {
 
-    @FunctionalInterface
-    public interface Source {
-        /** Reads each TLS listener's certificates. Throws {@link java.io.UncheckedIOException} if unreadable. */
-        List<ListenerCertificates> read();
-    }
-
     /** Whether any certificate expires at or before the given time. */
     public boolean isExpiringBy(Instant time) {
         return expiryTimes.stream().anyMatch(expiry -> !expiry.isAfter(time))

@@ -1,14 +1,9 @@
 package io.leveret.node.control.spi;
 
 import io.leveret.node.setaside.SetAsideStore;
-import org.jspecify.annotations.Nullable;
 
 /** Controls a node's process, which keeps running while its broker is stopped. Thread-safe. */
 public interface NodeControl {
-    /** Returns the components of the running broker, or null while it is stopped, starting or stopping. */
-    @Nullable
-    ControlContext context();
-
     /** Returns the broker's state: "starting", "running", "paused", "stopping", "leaving" or "stopped". */
     String state();
 

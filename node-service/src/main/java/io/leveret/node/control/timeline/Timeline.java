@@ -108,6 +108,10 @@ public final class Timeline implements AutoCloseable {
         return UUID.nameUUIDFromBytes(bytes).toString();
     }
 
+    public NodeName localNode() {
+        return store.localNode();
+    }
+
     /** Adds an entry, and blocks for up to a second until the running nodes have received it. */
     public void record(TimelineEntry entry) {
         log.add(entry);

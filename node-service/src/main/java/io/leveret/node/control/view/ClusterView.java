@@ -6,10 +6,13 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.PeerOperations;
+import io.leveret.model.view.DiagnosedQueue;
+import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.Window;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -18,9 +21,13 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.MissingNodeCollector;
 import io.leveret.node.control.http.PeerControlClient;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.ListenerControl;
+import io.leveret.node.control.spi.LocalLeaders;
+import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
 import io.leveret.node.control.spi.PeerLinkStatus;
+import io.leveret.node.control.spi.PlacementControl;
 import io.leveret.node.metrics.LinkReport;
+import io.leveret.node.metrics.LocalStatistics;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueFault;
@@ -40,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -57,11 +65,26 @@ public final class ClusterView {
     /** How long to wait for up-to-date cluster metadata before falling back to this node's local copy. */
     private static final long METADATA_TIMEOUT_MILLIS = 1_000;
 
-    private final ControlContext context;
+    private final MetadataStore store;
+    private final Supplier<Set<NodeName>> voters;
+    private final PeerLinkStatus peerLinks;
+    private final ReportSources sources;
     private final PeerControlClient peers;
 
-    public ClusterView(ControlContext context, PeerControlClient peers) {
-        this.context = context;
+    /** The components that contribute to this node's report. */
+    public record ReportSources(
+            LocalStatistics statistics, LocalLeaders leaders, ListenerControl listeners, PlacementControl planner) {}
+
+    public ClusterView(
+            MetadataStore store,
+            Supplier<Set<NodeName>> voters,
+            PeerLinkStatus peerLinks,
+            ReportSources sources,
+            PeerControlClient peers) {
+        this.store = store;
+        this.voters = voters;
+        this.peerLinks = peerLinks;
+        this.sources = sources;
         this.peers = peers;
     }
 
@@ -116,26 +139,47 @@ public final class ClusterView {
         }
     }
 
-    public ControlContext context() {
-        return context;
+    public MetadataStore store() {
+        return store;
+    }
+
+    /** Returns the nodes that count towards the Raft majority. */
+    public Set<NodeName> voters() {
+        return voters.get();
+    }
+
+    public PeerLinkStatus peerLinks() {
+        return peerLinks;
+    }
+
+    /** Returns the listeners of all nodes that respond. */
+    public List<ListenerView> listeners() {
+        return collectAll(sources.listeners.openListeners(), "/node/listeners", ListenerView.class);
+    }
+
+    /** Returns the diagnosed queues that this node leads. */
+    public List<DiagnosedQueue> localDiagnoses() {
+        Collection<QueuePlacement> queues = store.cluster().placements().values();
+        return sources.statistics.diagnoses().list(queues.size(), () -> Await.result(sources.leaders.flows(queues)));
+    }
+
+    CompletionStage<Map<NodeName, MirrorProgress>> localMirrorProgress(QueueName queue) {
+        return sources.leaders.mirrorProgress(queue);
     }
 
     /** Returns up-to-date cluster metadata if that is quickly available, or else this node's possibly stale copy. */
     public ClusterImage image() {
-        if (!context.store().hasMajority()) {
+        if (!store.hasMajority()) {
             // Without a majority the read would only time out, and the UI makes many such calls during an incident.
-            return context.store().cluster();
+            return store.cluster();
         }
         try {
-            return context.store()
-                    .clusterUpToDate()
-                    .toCompletableFuture()
-                    .get(METADATA_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return store.clusterUpToDate().toCompletableFuture().get(METADATA_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return context.store().cluster();
+            return store.cluster();
         } catch (InterruptedException e) {
             Interruption.restore();
-            return context.store().cluster();
+            return store.cluster();
         }
     }
 
@@ -158,11 +202,10 @@ public final class ClusterView {
             return buildReport(parts, List.of(), selection);
         }
         boolean isAll = selection.equals(Selection.ALL);
-        QueueReportCache cache = context.statistics().queueReportCache();
+        QueueReportCache cache = sources.statistics.queueReportCache();
         List<QueueReport> cached = isAll && parts.contains(Part.RECENT) ? cache.get() : null;
         List<QueueFault> faults = faults(selection);
-        Collection<QueuePlacement> placements =
-                cached == null ? selection.placementsIn(context.store().cluster()) : List.of();
+        Collection<QueuePlacement> placements = cached == null ? selection.placementsIn(store.cluster()) : List.of();
         return buildReport(parts, placements, selection).thenApply(report -> {
             List<QueueReport> queues = cached == null ? Objects.requireNonNull(report.queues()) : cached;
             if (isAll && cached == null) {
@@ -181,8 +224,8 @@ public final class ClusterView {
 
     private CompletableFuture<NodeReport> buildReport(
             Set<Part> parts, Collection<QueuePlacement> queues, Selection selection) {
-        ClusterImage image = context.store().cluster();
-        NodeName self = context.store().localNode();
+        ClusterImage image = store.cluster();
+        NodeName self = store.localNode();
         List<QueueName> leaders = queues.stream()
                 .filter(placement -> placement.isLedBy(self))
                 .map(QueuePlacement::queue)
@@ -192,24 +235,23 @@ public final class ClusterView {
                 .filter(Objects::nonNull)
                 .map(QueueOwner::toString)
                 .collect(Collectors.toSet());
-        return context.statistics()
+        return sources.statistics
                 .report(parts, leaders, owners, selection.queue, selection.windows)
                 .thenApply(report -> report.withLinks(linkReport()))
                 .toCompletableFuture();
     }
 
     private LinkReport linkReport() {
-        PeerLinkStatus links = context.peerLinks();
         return new LinkReport(
-                links.brokenPeers().stream().map(NodeName::value).sorted().toList(),
-                links.reachesMajority() && !context.listeners().isSuspended());
+                peerLinks.brokenPeers().stream().map(NodeName::value).sorted().toList(),
+                peerLinks.reachesMajority() && !sources.listeners.isSuspended());
     }
 
     private List<QueueFault> faults(Selection selection) {
-        Stream<QueueFault> failures = context.planner().failures().entrySet().stream()
+        Stream<QueueFault> failures = sources.planner.failures().entrySet().stream()
                 .map(entry -> new QueueFault(
                         entry.getKey().vhost().value(), entry.getKey().value(), false, false, entry.getValue(), true));
-        return Stream.concat(context.replicas().faults().stream(), failures)
+        return Stream.concat(sources.leaders.faults().stream(), failures)
                 .filter(selection::contains)
                 .toList();
     }
@@ -237,7 +279,7 @@ public final class ClusterView {
     /** Sends a read-only request. Completes with null unless the response has status 200. */
     <T> CompletableFuture<@Nullable T> query(
             NodeName node, String method, String path, byte[] body, Function<byte[], T> parser) {
-        return new PeerQueries(context, peers)
+        return new PeerQueries(store, peerLinks, peers)
                 .send(node, method, path, body)
                 .<@Nullable T>thenApply(response -> response == null ? null : parser.apply(response));
     }
@@ -248,7 +290,7 @@ public final class ClusterView {
         List<NodeName> nodes = new ArrayList<>(otherLiveNodes());
         List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
         nodes.forEach(node -> futures.add(sender.apply(node)));
-        nodes.add(0, context.store().localNode());
+        nodes.add(0, store.localNode());
         futures.add(0, local.get().thenApply(response -> response));
         return List.copyOf(awaitByNode(nodes, futures).values());
     }
@@ -324,7 +366,7 @@ public final class ClusterView {
     /** Forwards a request to the node that can process it. */
     public HandlerResponse forward(NodeName node, String method, String path, byte[] body) {
         PeerControlClient.PeerControlResponse response =
-                Await.result(peers.request(context.store().cluster(), node, method, path, body));
+                Await.result(peers.request(store.cluster(), node, method, path, body));
         return response.body().length == 0
                 ? new HandlerResponse(response.status(), null, Map.of())
                 : new HandlerResponse(response.status(), Json.parse(response.body()), Map.of());
@@ -337,10 +379,9 @@ public final class ClusterView {
 
     /** Returns the known offsets of the live nodes' clocks from this node's, in milliseconds by node name. */
     public Map<String, Long> clockOffsets() {
-        Map<String, Long> offsets =
-                new HashMap<>(Map.of(context.store().localNode().value(), 0L));
+        Map<String, Long> offsets = new HashMap<>(Map.of(store.localNode().value(), 0L));
         for (NodeName node : otherLiveNodes()) {
-            Long offset = peers.clockOffsetMillis(context.store().cluster(), node);
+            Long offset = peers.clockOffsetMillis(store.cluster(), node);
             if (offset != null) {
                 offsets.put(node.value(), offset);
             }
@@ -349,7 +390,7 @@ public final class ClusterView {
     }
 
     public List<NodeName> otherLiveNodes() {
-        return context.store().cluster().otherLiveNodes(context.store().localNode());
+        return store.cluster().otherLiveNodes(store.localNode());
     }
 
     /** Concatenates the local items with the list that each other node serves at the path, skipping slow nodes. */

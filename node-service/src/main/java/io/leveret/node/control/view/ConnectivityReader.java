@@ -88,7 +88,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     /** Whether the node is also live in the latest metadata. A node that just stopped is not a network partition. */
     private boolean isStillLive(String name) {
         NodeName node = new NodeName(name);
-        return image.isLive(node) && cluster.context().store().cluster().isLive(node);
+        return image.isLive(node) && cluster.store().cluster().isLive(node);
     }
 
     /** Has each node probe its peers' ports. The result is sorted, so that all nodes report the same cause. */

@@ -3,9 +3,10 @@ package io.leveret.node.control.view;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.api.PeerOperations;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.http.PeerControlClient.PeerControlResponse;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.PeerLinkStatus;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Sends read-only requests to other nodes. If a node cannot be reached directly, a third node relays the request, so that all
  * nodes give the same responses during a partial partition. Thread-safe.
  */
-record PeerQueries(ControlContext context, PeerControlClient peers) {
+record PeerQueries(MetadataStore store, PeerLinkStatus peerLinks, PeerControlClient peers) {
     /** Completes with the body of the response, or with null if no route produces status 200. Never fails. */
     CompletableFuture<byte @Nullable []> send(NodeName node, String method, String path, byte[] body) {
         CompletableFuture<PeerControlResponse> direct = sendDirect(node, method, path, body);
-        if (node.equals(context.store().localNode()) || context.peerLinks().isConnected(node)) {
+        if (node.equals(store.localNode()) || peerLinks.isConnected(node)) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
         }
@@ -29,9 +30,8 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
     private CompletableFuture<byte @Nullable []> relay(NodeName target, String method, String path, byte[] body) {
         String relayPath = PeerOperations.RELAY_GET.path(target.value()) + "?path=" + PercentEncoding.encode(path);
         CompletableFuture<byte @Nullable []> result = CompletableFuture.completedFuture(null);
-        for (NodeName relay :
-                context.store().cluster().otherLiveNodes(context.store().localNode())) {
-            if (!relay.equals(target) && context.peerLinks().isConnected(relay)) {
+        for (NodeName relay : store.cluster().otherLiveNodes(store.localNode())) {
+            if (!relay.equals(target) && peerLinks.isConnected(relay)) {
                 result = result.thenCompose(response -> response == null
                         ? orNull(sendDirect(relay, method, relayPath, body))
                         : CompletableFuture.completedFuture(response));
@@ -41,8 +41,7 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
     }
 
     private CompletableFuture<PeerControlResponse> sendDirect(NodeName node, String method, String path, byte[] body) {
-        return peers.request(context.store().cluster(), node, method, path, body)
-                .toCompletableFuture();
+        return peers.request(store.cluster(), node, method, path, body).toCompletableFuture();
     }
 
     private static CompletableFuture<byte @Nullable []> orNull(CompletableFuture<PeerControlResponse> request) {

@@ -54,7 +54,7 @@ public final class QueueViews {
     public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodeReports) {
         this.image = image;
         this.safety = new SafetyAnalysis(image);
-        this.hasMajority = cluster.context().store().hasMajority();
+        this.hasMajority = cluster.store().hasMajority();
         this.cluster = cluster;
         this.nodeReports = nodeReports;
         for (NodeReport node : nodeReports) {
@@ -265,8 +265,7 @@ public final class QueueViews {
     /** Returns the safety classifier. Created lazily, because it may need to query the other nodes. */
     private QueueSafetyClassifier classifier() {
         if (classifier == null) {
-            classifier = new QueueSafetyClassifier(
-                    image, connectivity(), cluster.context().voters().get(), hasMajority);
+            classifier = new QueueSafetyClassifier(image, connectivity(), cluster.voters(), hasMajority);
         }
         return classifier;
     }

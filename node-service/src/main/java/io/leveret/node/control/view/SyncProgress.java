@@ -44,7 +44,7 @@ public final class SyncProgress {
         String vhost = selection.vhost() == null
                 ? ""
                 : "?vhost=" + PercentEncoding.encode(selection.vhost().value());
-        boolean isLocalLeader = leaders.remove(cluster.context().store().localNode());
+        boolean isLocalLeader = leaders.remove(cluster.store().localNode());
         cluster.tryGetAll(leaders, PeerOperations.LAGGING_MIRRORS.path() + vhost)
                 .values()
                 .forEach(response ->
@@ -75,11 +75,11 @@ public final class SyncProgress {
 
     /** Returns the progress of the mirrors of the queues that this node leads. */
     public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
-        NodeName self = cluster.context().store().localNode();
+        NodeName self = cluster.store().localNode();
         Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> pending = new LinkedHashMap<>();
         for (QueuePlacement placement : selection.placementsIn(image)) {
             if (pending.size() < MAX_QUEUES && placement.isLedBy(self) && isBehind(image, placement)) {
-                pending.put(placement.queue(), cluster.context().replicas().mirrorProgress(placement.queue()));
+                pending.put(placement.queue(), cluster.localMirrorProgress(placement.queue()));
             }
         }
         List<QueueProgress> list = new ArrayList<>();

@@ -8,7 +8,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.RebalancePlanner;
 import io.leveret.node.cluster.placement.RebalanceTracker;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.PlacementControl;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes the placement controller to the control API. Requests do nothing until the broker has started. */
-public final class ClusterPlanner implements ControlContext.Planner {
+public final class ClusterPlanner implements PlacementControl {
     private final RebalancePlanner forecast = new RebalancePlanner();
     private volatile @Nullable PlacementController controller;
     private volatile @Nullable RebalanceTracker rebalanceTracker;

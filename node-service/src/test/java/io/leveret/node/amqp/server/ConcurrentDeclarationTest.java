@@ -24,17 +24,17 @@ class ConcurrentDeclarationTest {
     @Test
     void aQueueIsFoundAsSoonAsItIsDefined(@TempDir Path directory) throws Exception {
         try (ControlFixture node = new ControlFixture(directory)) {
-            VirtualHost vhost = node.context().vhosts().find(new VhostName("/"));
+            VirtualHost vhost = node.broker().vhosts().find(new VhostName("/"));
             for (int i = 0; i < QUEUES; i++) {
                 QueueDeclaration queue = new QueueDeclaration("q" + i, false, false, false, false, Map.of());
                 QueueName name = QueueName.of("/", queue.name());
                 var first = vhost.declareQueue(queue, "").toCompletableFuture();
                 // Spins, because a gap between the definition and the handle would be microseconds long.
-                while (node.context().store().image().queue(name) == null && !first.isDone()) {
+                while (node.broker().store().image().queue(name) == null && !first.isDone()) {
                     Thread.onSpinWait();
                 }
 
-                assertThat(node.context().queues().find(name)).isNotNull();
+                assertThat(node.broker().queues().find(name)).isNotNull();
                 CompletionStage<DeclaredQueue> second =
                         i % 2 == 0 ? vhost.declareQueue(queue, "") : vhost.declareQueuePassive(queue.name(), "");
 

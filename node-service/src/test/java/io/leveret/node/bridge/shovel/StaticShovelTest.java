@@ -170,7 +170,7 @@ class StaticShovelTest {
                             .as("the deleted exchange is declared again")
                             .contains("\"payload\":\"leveret\"");
                 });
-                node.context().bridges().close();
+                node.broker().bridges().close();
             }
         }
     }

@@ -61,13 +61,13 @@ class DefinitionFilesTest {
         image().globalParameters()
                 .keySet()
                 .forEach(each -> changes.add(new DefinitionChange.DeleteGlobalParameter(each)));
-        changes.forEach(each ->
-                node.context().store().submit(each).toCompletableFuture().join());
+        changes.forEach(
+                each -> node.broker().store().submit(each).toCompletableFuture().join());
         expect(201, node.ask("PUT", "/vhosts/%2F", "{}"));
     }
 
     private static DefinitionsImage image() {
-        return node.context().store().image();
+        return node.broker().store().image();
     }
 
     /** @param source the name of a file, or its text */
@@ -285,11 +285,12 @@ class DefinitionFilesTest {
         assertThatThrownBy(() -> StartupDefinitions.read(files))
                 .hasMessageContaining("a directory without *.json files");
         Files.writeString(files.resolve("a.json"), "{'queues': [{'vhost': 'shop', 'name': 'early'}]}");
-        assertThatThrownBy(() -> StartupDefinitions.read(files).load(node.context()))
+        assertThatThrownBy(
+                        () -> StartupDefinitions.read(files).load(node.broker().definitions()))
                 .hasMessageContaining("a.json queues[0]");
         Files.copy(FILES.resolve("06-byte-order-mark.json"), files.resolve("b.json"));
         Files.writeString(files.resolve("c.json"), "{'users': [{'name': 'shop', 'password': 'last'}]}");
-        StartupDefinitions.read(files).load(node.context());
+        StartupDefinitions.read(files).load(node.broker().definitions());
         assertThat(image().queues(new VhostName("shop"))).containsOnlyKeys("early", "bestellungen.größe-l");
         assertThat(logIn("shop", "last")).isEqualTo(200);
     }

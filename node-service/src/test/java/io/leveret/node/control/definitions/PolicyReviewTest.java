@@ -92,7 +92,9 @@ class PolicyReviewTest {
 
     private static Collection<String> observed(String file, String queues) {
         JsonNode json = JSON.readTree(file.replace('\'', '"'));
-        return DefinitionsImport.plan(node.context(), DefinitionsFile.of(json), null)
+        return node.broker()
+                .definitions()
+                .planImport(DefinitionsFile.of(json), null)
                 .differences(JSON.readTree(queues.replace('\'', '"')))
                 .values();
     }

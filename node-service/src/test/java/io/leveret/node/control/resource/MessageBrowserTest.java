@@ -330,14 +330,14 @@ class MessageBrowserTest {
         assertThat(Arrays.equals(body.toByteArray(), large)).isTrue();
         assertThat(move("{'action':'delete','filter':{'body':'needle'}}").moved())
                 .isEqualTo(5);
-        MessagePool pool = node.context().memory();
+        MessagePool pool = node.broker().memory();
         await().until(() -> pool.bytes(MessagePool.Use.REQUESTS) + pool.bytes(MessagePool.Use.JOBS) == 0);
     }
 
     @Test
     void withoutMemoryAPageIsRefusedAndAMoveWaits() throws Exception {
         publish("q", 300);
-        MessagePool pool = node.context().memory();
+        MessagePool pool = node.broker().memory();
         try (MessagePool.Share requests = pool.share(MessagePool.Use.REQUESTS);
                 MessagePool.Share otherRequests = pool.share(MessagePool.Use.REQUESTS);
                 MessagePool.Share jobs = pool.share(MessagePool.Use.JOBS);

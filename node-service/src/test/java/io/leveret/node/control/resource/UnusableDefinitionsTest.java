@@ -47,7 +47,7 @@ class UnusableDefinitionsTest {
     }
 
     private static void store(DefinitionChange change) {
-        assertThat(node.context()
+        assertThat(node.broker()
                         .store()
                         .submit(change)
                         .toCompletableFuture()
@@ -116,7 +116,7 @@ class UnusableDefinitionsTest {
 
         awaitText("/federation-links", "\"error\"", "federation-upstream-pattern of policy 'fed'");
         log.await("the federation of exchange 'fed' in vhost '/' cannot run");
-        await().until(() -> node.context().bridges().localBridges().stream()
+        await().until(() -> node.broker().bridges().localBridges().stream()
                 .noneMatch(each -> each.task().startsWith("fed")));
         expect(200, "federation: fed ->", node.get("/queues/up"));
 

@@ -18,6 +18,7 @@ import io.leveret.node.config.EnvironmentSettings;
 import io.leveret.node.config.MetricsSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.RecordedFaults;
+import io.leveret.node.server.BrokerProbe;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.NodeProcess;
 import io.leveret.node.setaside.SetAsideStore;
@@ -167,7 +168,7 @@ class MetricsTest {
     }
 
     private static void change(DefinitionChange change) {
-        assertThat(node.context()
+        assertThat(BrokerProbe.of(node)
                         .store()
                         .submit(change, "")
                         .toCompletableFuture()

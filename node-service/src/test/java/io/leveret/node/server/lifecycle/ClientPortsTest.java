@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.server.BrokerProbe;
 import io.leveret.node.server.NodeProcess;
 import io.leveret.node.server.WholeNodesTest;
 import io.leveret.testing.FreePorts;
@@ -74,7 +75,7 @@ class ClientPortsTest extends WholeNodesTest {
     }
 
     private boolean isSuspended() {
-        return node.process.context().listeners().isSuspended();
+        return BrokerProbe.of(node.process).listeners().isSuspended();
     }
 
     private void setPaused(boolean isPaused) {

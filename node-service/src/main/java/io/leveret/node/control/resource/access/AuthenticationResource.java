@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes for HTTP API and management UI logins, and for the status of the authentication backends. */
@@ -43,9 +44,11 @@ public final class AuthenticationResource {
     private static final int NOT_FOUND = 404;
 
     private final ResourceContext resources;
+    private final Supplier<Authenticator> authenticator;
 
-    public AuthenticationResource(ResourceContext resources) {
+    public AuthenticationResource(ResourceContext resources, Supplier<Authenticator> authenticator) {
         this.resources = resources;
+        this.authenticator = authenticator;
     }
 
     public void addTo(Routes routes) {
@@ -55,10 +58,6 @@ public final class AuthenticationResource {
                 .add(AuthOperations.CHAIN, this::listChain)
                 .add(AuthOperations.BACKENDS, request -> HandlerResponse.ok(backendsOfAllNodes()))
                 .add(LocalOperations.AUTH_BACKENDS, request -> HandlerResponse.ok(localBackends()));
-    }
-
-    private Authenticator authenticator() {
-        return resources.context().authenticator();
     }
 
     private HandlerResponse authenticate(ControlRequest request) {
@@ -74,11 +73,11 @@ public final class AuthenticationResource {
             default -> ChainLink.INTERNAL::equals;
         };
         Attempt attempt = toAttempt(credentials, credentials.vhost());
-        Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, backendFilter));
+        Login login = Await.<@Nullable Login>result(authenticator.get().logIn(attempt, backendFilter));
         // The "by" parameter marks a password check by an operator, which is not counted as a login attempt.
         if (!request.query().containsKey("by")) {
             String user = login == null ? attempt.user() : login.user().value();
-            authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.address(), user, login != null);
+            authenticator.get().attempts().recordAttempt(LoginAttempts.HTTP, attempt.address(), user, login != null);
         }
         return loginResponse(login, credentials.password());
     }
@@ -87,12 +86,12 @@ public final class AuthenticationResource {
     private HandlerResponse renew(Ticket ticket, InetAddress peerAddress) {
         Login login = ticket.login();
         String password = ticket.password();
-        boolean isValidToken = login.link().usesTokens() && !authenticator().isExpired(login);
+        boolean isValidToken = login.link().usesTokens() && !authenticator.get().isExpired(login);
         if (password == null && !isValidToken) {
             throw ControlApiException.loginFailed();
         }
         // The user's auth backend may be configured only on other nodes for now, so report an outage, not a logout.
-        if (!authenticator().chain().contains(login.link())) {
+        if (!authenticator.get().chain().contains(login.link())) {
             throw new BackendUnavailableException(
                     login.link().toString(),
                     "it is not in auth_backends on every node. If it has been removed, log in again");
@@ -102,7 +101,7 @@ public final class AuthenticationResource {
         }
         Attempt attempt = new Attempt(login.user().value(), password.getBytes(StandardCharsets.UTF_8), peerAddress);
         return loginResponse(
-                Await.<@Nullable Login>result(authenticator().logIn(attempt, login.link()::equals)), password);
+                Await.<@Nullable Login>result(authenticator.get().logIn(attempt, login.link()::equals)), password);
     }
 
     private HandlerResponse loginResponse(@Nullable Login login, @Nullable String password) {
@@ -150,7 +149,8 @@ public final class AuthenticationResource {
     private HandlerResponse explain(ControlRequest request) {
         Attempt attempt =
                 toAttempt(request.json(Credentials.class), request.query().get("vhost"));
-        return HandlerResponse.ok(new LoginExplainer(resources.context(), request.query()).explain(attempt));
+        return HandlerResponse.ok(
+                new LoginExplainer(resources.store(), authenticator.get(), request.query()).explain(attempt));
     }
 
     private Attempt toAttempt(Credentials creds, @Nullable String vhost) {
@@ -158,7 +158,7 @@ public final class AuthenticationResource {
                 creds.username(),
                 creds.password().getBytes(StandardCharsets.UTF_8),
                 parseAddress(creds.peerHost()),
-                authenticator().findVhost(vhost));
+                authenticator.get().findVhost(vhost));
     }
 
     private static InetAddress parseAddress(String host) {
@@ -175,12 +175,12 @@ public final class AuthenticationResource {
 
     private HandlerResponse listChain(ControlRequest request) {
         return HandlerResponse.ok(
-                authenticator().chain().stream().map(ChainLink::toString).toList());
+                authenticator.get().chain().stream().map(ChainLink::toString).toList());
     }
 
     private List<AuthBackendView> localBackends() {
         String node = resources.store().localNode().value();
-        List<ResilientAuthBackend> backends = authenticator().externalBackends();
+        List<ResilientAuthBackend> backends = authenticator.get().externalBackends();
         Await.result(CompletableFuture.allOf(backends.stream()
                 .map(backend -> backend.probe().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new)));

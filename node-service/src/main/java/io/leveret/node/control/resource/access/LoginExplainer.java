@@ -6,15 +6,16 @@ import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.view.LoginExplanation;
 import io.leveret.model.view.LoginExplanation.Access;
 import io.leveret.node.broker.auth.AccessCheck;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Authorizer;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.LoginChain;
 import io.leveret.node.broker.auth.LoginResult;
 import io.leveret.node.broker.auth.Permission;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
-import io.leveret.node.control.spi.ControlContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@code explain_login}, which shows how each auth backend handles a login. Blocks on the backends. */
-record LoginExplainer(ControlContext context, Map<String, String> query) {
+record LoginExplainer(MetadataStore store, Authenticator authenticator, Map<String, String> query) {
     private static final String ALLOWED = "allowed";
     private static final String REFUSED = "refused";
     private static final String UNAVAILABLE = "unavailable";
 
     LoginExplanation explain(LoginChain.Attempt attempt) {
-        LoginChain.Verdict verdict = Await.result(context.authenticator().explain(attempt));
+        LoginChain.Verdict verdict = Await.result(authenticator.explain(attempt));
         Login login = verdict.login();
         return new LoginExplanation(
-                context.store().localNode().value(),
+                store.localNode().value(),
                 verdict.steps().stream().map(LoginExplainer::view).toList(),
                 login == null ? null : explainUser(login));
     }
@@ -63,7 +64,7 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
         return new LoginExplanation.User(
                 login.user().value(),
                 login.link().toString(),
-                context.authenticator().checkerFor(login).tags(),
+                authenticator.checkerFor(login).tags(),
                 login.expires() ? Long.valueOf(login.account().expiresAtMillis()) : null,
                 results);
     }
@@ -71,12 +72,12 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
     private List<AccessCheck> accessChecks(Login login) {
         String vhostName = query.get("vhost");
         if (vhostName == null) {
-            return context.store().image().vhosts().keySet().stream()
+            return store.image().vhosts().keySet().stream()
                     .map(vhost -> AccessCheck.vhost(vhost, login.peerHost()))
                     .toList();
         }
         VhostName vhost = new VhostName(vhostName);
-        if (context.store().image().vhost(vhost) == null) {
+        if (store.image().vhost(vhost) == null) {
             throw ControlApiException.badRequest("vhost '" + vhost + "' does not exist");
         }
         List<AccessCheck> checks = new ArrayList<>(List.of(AccessCheck.vhost(vhost, login.peerHost())));
@@ -97,25 +98,22 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
 
     private Access explainAccess(Login login, AccessCheck check) {
         List<String> notes = new CopyOnWriteArrayList<>();
-        String outcome = Await.result(context.authenticator()
-                .explain(login, check, notes::add)
-                .handle((isAllowed, failure) -> {
+        String outcome =
+                Await.result(authenticator.explain(login, check, notes::add).handle((isAllowed, failure) -> {
                     if (failure == null) {
                         return isAllowed ? ALLOWED : REFUSED;
                     }
                     notes.add(((BackendUnavailableException) Causes.unwrap(failure)).reason());
                     return UNAVAILABLE;
                 }));
-        Authorizer authorizer = context.authenticator().authorizerFor(login);
+        Authorizer authorizer = authenticator.authorizerFor(login);
         String hint = outcome.equals(REFUSED) ? authorizer.refusalHint(check) : null;
         if (hint != null) {
             notes.add(hint);
         } else if (outcome.equals(ALLOWED) && check.kind() == AccessCheck.Kind.VHOST) {
             authorizer.scopesIn(check.vhost()).forEach(scope -> notes.add(scope.toString()));
             notes.addAll(patterns(
-                    login.hasInternalPermissions()
-                            ? context.store().image().permission(login.user(), check.vhost())
-                            : null));
+                    login.hasInternalPermissions() ? store.image().permission(login.user(), check.vhost()) : null));
         }
         return new Access(describe(check), outcome, notes);
     }

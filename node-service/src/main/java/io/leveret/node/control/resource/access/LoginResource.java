@@ -5,22 +5,25 @@ import io.leveret.model.api.AuthOperations;
 import io.leveret.model.api.LocalOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.view.LoginAttemptsView;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Routes for each node's login attempt counters. */
 public final class LoginResource {
     private final ResourceContext resources;
+    private final Supplier<Authenticator> authenticator;
 
-    public LoginResource(ResourceContext resources) {
+    public LoginResource(ResourceContext resources, Supplier<Authenticator> authenticator) {
         this.resources = resources;
+        this.authenticator = authenticator;
     }
 
     public void addTo(Routes routes) {
@@ -38,7 +41,7 @@ public final class LoginResource {
     }
 
     private HandlerResponse trackSources(boolean isEnabled) {
-        resources.context().authenticator().attempts().setTrackSources(isEnabled);
+        authenticator.get().attempts().setTrackSources(isEnabled);
         return HandlerResponse.noContent();
     }
 
@@ -57,11 +60,10 @@ public final class LoginResource {
     private HandlerResponse dispatch(
             ControlRequest request, Operation<?> operation, Function<LoginAttempts, HandlerResponse> handler) {
         NodeName node = new NodeName(request.pathParam("node"));
-        ControlContext context = resources.context();
-        if (node.equals(context.store().localNode())) {
-            return handler.apply(context.authenticator().attempts());
+        if (node.equals(resources.store().localNode())) {
+            return handler.apply(authenticator.get().attempts());
         }
-        if (!context.store().cluster().isLive(node)) {
+        if (!resources.store().cluster().isLive(node)) {
             throw ControlApiException.notFound();
         }
         return resources.cluster().forward(node, operation.method(), operation.path(node.value()), new byte[0]);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -31,9 +32,11 @@ public final class UserResource {
     private static final int SALT_BYTES = 4;
 
     private final ResourceContext resources;
+    private final Supplier<Randomness> randomness;
 
-    public UserResource(ResourceContext resources) {
+    public UserResource(ResourceContext resources, Supplier<Randomness> randomness) {
         this.resources = resources;
+        this.randomness = randomness;
     }
 
     public void addTo(Routes routes) {
@@ -112,11 +115,8 @@ public final class UserResource {
             throw ControlApiException.badRequest("tags_not_present");
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
-        UserDefinition user = parseUser(
-                requireUnprotected(request, request.pathParam("name")),
-                body,
-                algorithm,
-                resources.context().randomness());
+        UserDefinition user =
+                parseUser(requireUnprotected(request, request.pathParam("name")), body, algorithm, randomness.get());
         String password =
                 body.path("password").isString() ? body.path("password").stringValue() : "";
         checkPasswordEncoding(password, resources.store().image().user(user.name()));

@@ -22,15 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Routes for the status of federation links. The links are defined by parameters and policies. */
 public final class FederationResource {
     private final ResourceContext resources;
+    private final Supplier<BridgeManager> bridges;
     private final FederationPlanner federation = new FederationPlanner();
 
-    public FederationResource(ResourceContext resources) {
+    public FederationResource(ResourceContext resources, Supplier<BridgeManager> bridges) {
         this.resources = resources;
+        this.bridges = bridges;
     }
 
     public void addTo(Routes routes) {
@@ -38,10 +41,6 @@ public final class FederationResource {
                 .add(BridgeOperations.LINKS_IN_VHOST, this::listInVhost)
                 .add(PeerOperations.LINKS, request -> HandlerResponse.ok(localLinks()))
                 .add(BridgeOperations.RESTART_LINK, this::restart);
-    }
-
-    private BridgeManager bridges() {
-        return resources.context().bridges();
     }
 
     private HandlerResponse listInVhost(ControlRequest request) {
@@ -53,7 +52,7 @@ public final class FederationResource {
     private List<FederationLinkView> localLinks() {
         String self = resources.store().localNode().value();
         List<FederationLinkView> links = new ArrayList<>();
-        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+        for (BridgeManager.RunningBridge bridge : bridges.get().localBridges()) {
             if (bridge.plan() instanceof FederationLink link) {
                 links.add(FederationReport.view(bridge.task(), link, self, bridge.progress()));
             }
@@ -100,9 +99,9 @@ public final class FederationResource {
                     .cluster()
                     .forward(owner, "POST", BridgeOperations.RESTART_LINK.path(vhost.value(), id), new byte[0]);
         }
-        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+        for (BridgeManager.RunningBridge bridge : bridges.get().localBridges()) {
             if (FederationReport.id(bridge.task()).equals(id)
-                    && Await.result(bridges().restart(bridge.task()))) {
+                    && Await.result(bridges.get().restart(bridge.task()))) {
                 return HandlerResponse.noContent();
             }
         }

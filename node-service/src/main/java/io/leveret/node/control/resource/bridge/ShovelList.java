@@ -4,6 +4,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.api.PeerOperations;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.ShovelView;
+import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.bridge.shovel.ShovelReport;
@@ -13,22 +14,32 @@ import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the cluster's shovels: dynamic ones from parameters, and static ones from the nodes' configuration. */
 public final class ShovelList {
     private final ResourceContext resources;
+    private final StandbyList standbys;
+    private final Supplier<BridgeManager> bridges;
+    private final Supplier<List<ShovelDefinition>> configuredShovels;
 
-    public ShovelList(ResourceContext resources) {
+    public ShovelList(
+            ResourceContext resources,
+            StandbyList standbys,
+            Supplier<BridgeManager> bridges,
+            Supplier<List<ShovelDefinition>> configuredShovels) {
         this.resources = resources;
+        this.standbys = standbys;
+        this.bridges = bridges;
+        this.configuredShovels = configuredShovels;
     }
 
     private record Key(String vhost, String name) implements Comparable<Key> {
@@ -45,9 +56,8 @@ public final class ShovelList {
 
     /** Returns the shovels running on this node, followed by the static shovels in this node's configuration. */
     List<ShovelView> localShovels() {
-        ControlContext context = resources.context();
-        String self = context.store().localNode().value();
-        List<ShovelView> running = context.bridges().localBridges().stream()
+        String self = resources.store().localNode().value();
+        List<ShovelView> running = bridges.get().localBridges().stream()
                 .filter(bridge -> bridge.plan() instanceof ShovelDefinition)
                 .map(bridge -> new ShovelReport((ShovelDefinition) bridge.plan(), bridge.progress())
                         .view(self, bridge.atMillis()))
@@ -55,7 +65,7 @@ public final class ShovelList {
         // A running static shovel appears in both lists. The merge in list() keeps the first (running) entry.
         return Stream.concat(
                         running.stream(),
-                        context.staticShovels().stream().map(shovel -> ShovelReport.idleView(shovel, self)))
+                        configuredShovels.get().stream().map(shovel -> ShovelReport.idleView(shovel, self)))
                 .toList();
     }
 
@@ -81,7 +91,7 @@ public final class ShovelList {
         staticShovels.values().stream()
                 .filter(shovel -> filter.test(new VhostName(shovel.vhost())))
                 .forEach(shovels::add);
-        List<ShovelView> links = new StandbyList(resources).asShovels(filter);
+        List<ShovelView> links = standbys.asShovels(filter);
         shovels.removeIf(shovel -> links.stream().anyMatch(link -> Key.of(link).equals(Key.of(shovel))));
         shovels.addAll(links);
         return shovels;
@@ -99,7 +109,7 @@ public final class ShovelList {
     /** Rejects a change to a shovel that is defined in a node's configuration. */
     public void refuseIfStatic(VhostName vhost, String name) {
         ClusterImage image = resources.cluster().image();
-        boolean isDefinedLocally = resources.context().staticShovels().stream()
+        boolean isDefinedLocally = configuredShovels.get().stream()
                 .anyMatch(
                         shovel -> shovel.vhost().equals(vhost) && shovel.name().equals(name));
         if (isDefinedLocally || image.tasks().containsKey(StaticShovelPlanner.taskName(vhost, name))) {

@@ -13,15 +13,18 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
+import java.util.function.Supplier;
 
 /** Routes that list and restart shovels. Dynamic shovels are defined through the routes for runtime parameters. */
 public final class ShovelResource {
     private final ResourceContext resources;
     private final ShovelList shovels;
+    private final Supplier<BridgeManager> bridges;
 
-    public ShovelResource(ResourceContext resources) {
+    public ShovelResource(ResourceContext resources, ShovelList shovels, Supplier<BridgeManager> bridges) {
         this.resources = resources;
-        this.shovels = new ShovelList(resources);
+        this.shovels = shovels;
+        this.bridges = bridges;
     }
 
     public void addTo(Routes routes) {
@@ -29,10 +32,6 @@ public final class ShovelResource {
                 .add(BridgeOperations.SHOVELS_IN_VHOST, this::listInVhost)
                 .add(PeerOperations.SHOVELS, request -> HandlerResponse.ok(shovels.localShovels()))
                 .add(BridgeOperations.RESTART_SHOVEL, this::restart);
-    }
-
-    private BridgeManager bridges() {
-        return resources.context().bridges();
     }
 
     private HandlerResponse listInVhost(ControlRequest request) {
@@ -45,8 +44,9 @@ public final class ShovelResource {
         VhostName vhost = request.vhost();
         String name = request.pathParam("name");
         String dynamicTask = ShovelPlanner.taskName(vhost, name);
-        String task = bridges().owner(dynamicTask) == null ? StaticShovelPlanner.taskName(vhost, name) : dynamicTask;
-        NodeName owner = bridges().owner(task);
+        String task =
+                bridges.get().owner(dynamicTask) == null ? StaticShovelPlanner.taskName(vhost, name) : dynamicTask;
+        NodeName owner = bridges.get().owner(task);
         if (owner == null) {
             throw ControlApiException.notFound();
         }
@@ -55,7 +55,7 @@ public final class ShovelResource {
                     .cluster()
                     .forward(owner, "POST", BridgeOperations.RESTART_SHOVEL.path(vhost.value(), name), new byte[0]);
         }
-        if (!Await.result(bridges().restart(task))) {
+        if (!Await.result(bridges.get().restart(task))) {
             throw ControlApiException.notFound();
         }
         return HandlerResponse.noContent();

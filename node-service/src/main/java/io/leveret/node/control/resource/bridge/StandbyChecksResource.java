@@ -15,8 +15,10 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.crosscluster.ClusterPairManager;
 import io.leveret.node.crosscluster.LinkException;
 import io.leveret.node.crosscluster.VhostTaskManager;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -25,16 +27,17 @@ public final class StandbyChecksResource {
     private static final long PAUSE_MILLIS = 50;
 
     private final ResourceContext resources;
+    private final Supplier<ClusterPairManager> pairManager;
 
-    public StandbyChecksResource(ResourceContext resources) {
+    public StandbyChecksResource(ResourceContext resources, Supplier<ClusterPairManager> pairManager) {
         this.resources = resources;
+        this.pairManager = pairManager;
     }
 
     public void addTo(Routes routes) {
         routes.add(
                         PeerOperations.STANDBY_REMOTE_STATUS,
-                        request -> HandlerResponse.ok(
-                                resources.context().pairManager().remoteStatuses()))
+                        request -> HandlerResponse.ok(pairManager.get().remoteStatuses()))
                 .add(StandbyOperations.VERIFY, this::verify)
                 .add(StandbyOperations.FORGET, this::forgetPair);
     }
@@ -57,10 +60,9 @@ public final class StandbyChecksResource {
         return new RequestForwarder(resources.cluster())
                 .handleOrForward(owner, request, StandbyOperations.VERIFY.path(vhost.value()), () -> {
                     try {
-                        return HandlerResponse.ok(resources
-                                .requireWritable()
-                                .pairManager()
-                                .verify(vhost, queue, cursor, () -> Await.sleepMillis(PAUSE_MILLIS)));
+                        resources.requireWritable();
+                        return HandlerResponse.ok(
+                                pairManager.get().verify(vhost, queue, cursor, () -> Await.sleepMillis(PAUSE_MILLIS)));
                     } catch (LinkException e) {
                         throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
                     }
@@ -89,7 +91,8 @@ public final class StandbyChecksResource {
             throw ControlApiException.badRequest("vhost '" + vhost + "' has never been replicated");
         }
         try {
-            resources.requireWritable().pairManager().removeRemoteUris(vhost);
+            resources.requireWritable();
+            pairManager.get().removeRemoteUris(vhost);
             return HandlerResponse.noContent();
         } catch (LinkException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));

@@ -8,21 +8,26 @@ import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.crosscluster.ClusterPairManager;
 import io.leveret.node.crosscluster.RemoteClusterStatus;
 import io.leveret.node.crosscluster.ReplicationLinks;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists the vhosts that are replicated between an active and a passive cluster, with their replication status. */
-record StandbyList(ResourceContext resources) {
+public record StandbyList(
+        ResourceContext resources,
+        Supplier<ReplicationLinks> replicationLinks,
+        Supplier<ClusterPairManager> pairManager) {
     /** The number of messages on one node that cross-cluster replication has set aside for manual recovery. */
     record SetAsideCount(String vhost, long messages) {}
 
     List<SetAsideCount> localSetAsideCounts() {
-        return resources.context().links().localSetAsideCounts().entrySet().stream()
+        return replicationLinks.get().localSetAsideCounts().entrySet().stream()
                 .map(entry -> new SetAsideCount(entry.getKey(), entry.getValue()))
                 .toList();
     }
@@ -31,7 +36,7 @@ record StandbyList(ResourceContext resources) {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<VhostName> vhosts =
                 image.internal().replications().keySet().stream().filter(filter).toList();
-        ReplicationLinks links = resources.context().links();
+        ReplicationLinks links = replicationLinks.get();
         List<StandbyView> reported =
                 vhosts.stream().anyMatch(vhost -> image.role(vhost) == VhostReplicationState.Role.PASSIVE)
                         ? resources.cluster().collectAll(links.localStatus(), PeerOperations.STANDBY)
@@ -70,7 +75,7 @@ record StandbyList(ResourceContext resources) {
         List<RemoteClusterStatus> remotes = resources
                 .cluster()
                 .collectAll(
-                        resources.context().pairManager().remoteStatuses(),
+                        pairManager.get().remoteStatuses(),
                         PeerOperations.STANDBY_REMOTE_STATUS.path(),
                         RemoteClusterStatus.class);
         return vhosts.stream()

@@ -17,19 +17,24 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.crosscluster.LinkException;
+import io.leveret.node.crosscluster.ReplicationLinks;
 import io.leveret.node.crosscluster.VhostTaskManager;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** Routes for the roles of vhosts in an active/passive cluster pair: see docs/operating/active-passive.md. */
 public final class StandbyResource {
     private final ResourceContext resources;
     private final StandbyList standbys;
+    private final Supplier<ReplicationLinks> replicationLinks;
 
-    public StandbyResource(ResourceContext resources) {
+    public StandbyResource(
+            ResourceContext resources, StandbyList standbys, Supplier<ReplicationLinks> replicationLinks) {
         this.resources = resources;
-        this.standbys = new StandbyList(resources);
+        this.standbys = standbys;
+        this.replicationLinks = replicationLinks;
     }
 
     public void addTo(Routes routes) {
@@ -41,8 +46,7 @@ public final class StandbyResource {
                 .add(StandbyOperations.GET, request -> HandlerResponse.ok(requireStatus(request.vhost())))
                 .add(
                         PeerOperations.STANDBY,
-                        request ->
-                                HandlerResponse.ok(resources.context().links().localStatus()))
+                        request -> HandlerResponse.ok(replicationLinks.get().localStatus()))
                 .add(PeerOperations.STANDBY_SET_ASIDE, request -> HandlerResponse.ok(standbys.localSetAsideCounts()))
                 .add(StandbyOperations.FOLLOW, this::follow)
                 .add(StandbyOperations.PROMOTE, this::promote)
@@ -65,9 +69,9 @@ public final class StandbyResource {
             resources.submit(request, new DefinitionChange.PutVhost(new VhostDefinition(vhost, "", List.of())));
         }
         try {
-            String warning = resources
-                    .requireWritable()
-                    .links()
+            resources.requireWritable();
+            String warning = replicationLinks
+                    .get()
                     .follow(vhost, uris, request.json().path("force").asBoolean(false));
             return HandlerResponse.ok(warning == null ? Map.of() : Map.of("warning", warning));
         } catch (LinkException e) {
@@ -94,7 +98,8 @@ public final class StandbyResource {
         }
         StandbyView previous = requireStatus(vhost).withoutQueues();
         try {
-            resources.requireWritable().links().promote(vhost);
+            resources.requireWritable();
+            replicationLinks.get().promote(vhost);
             return HandlerResponse.ok(previous);
         } catch (LinkException e) {
             throw toApiError(e);
@@ -114,7 +119,8 @@ public final class StandbyResource {
         return new RequestForwarder(resources.cluster())
                 .handleOrForward(owner, request, StandbyOperations.SWITCH_OVER.path(vhost.value()), () -> {
                     try {
-                        resources.requireWritable().links().switchOver(vhost, reverseUris);
+                        resources.requireWritable();
+                        replicationLinks.get().switchOver(vhost, reverseUris);
                         return HandlerResponse.noContent();
                     } catch (LinkException e) {
                         throw toApiError(e);

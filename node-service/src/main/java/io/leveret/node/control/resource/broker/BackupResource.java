@@ -12,7 +12,9 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.PublishSource;
+import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.RoutedMessage;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
@@ -24,10 +26,13 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.LocalLeaders;
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -45,10 +50,26 @@ public final class BackupResource {
     private static final int GONE = 410;
 
     private final ResourceContext resources;
+    private final Supplier<LocalLeaders> leaders;
+    private final Supplier<MessagePool> memory;
+    private final Supplier<SerialExecutor> executor;
+    private final Supplier<QueueDirectory> queues;
+    private final Supplier<VirtualHosts> vhosts;
     private final BodyAssembler assembler = new BodyAssembler();
 
-    public BackupResource(ResourceContext resources) {
+    public BackupResource(
+            ResourceContext resources,
+            Supplier<LocalLeaders> leaders,
+            Supplier<MessagePool> memory,
+            Supplier<SerialExecutor> executor,
+            Supplier<QueueDirectory> queues,
+            Supplier<VirtualHosts> vhosts) {
         this.resources = resources;
+        this.leaders = leaders;
+        this.memory = memory;
+        this.executor = executor;
+        this.queues = queues;
+        this.vhosts = vhosts;
     }
 
     public void addTo(Routes routes) {
@@ -64,8 +85,8 @@ public final class BackupResource {
         if (request.login() != null) {
             throw ControlApiException.accessRefused();
         }
-        QueuePlacement queue = Await.result(resources.requireWritable().store().clusterUpToDate())
-                .placement(QueueResource.name(request));
+        QueuePlacement queue =
+                Await.result(resources.requireWritable().clusterUpToDate()).placement(QueueResource.name(request));
         if (queue == null) {
             throw queueGone();
         }
@@ -128,15 +149,14 @@ public final class BackupResource {
         if (forwarded != null) {
             return forwarded;
         }
-        ControlContext context = resources.context();
-        QueuePage page = readPage(context, queue, cursor);
+        QueuePage page = readPage(queue, cursor);
         long bytes = page.messages().stream()
                 .mapToLong(message -> message.message().memoryBytes())
                 .sum();
         if (!request.memory().tryReserve(bytes)) {
             throw ControlApiException.unavailable("too many large requests are in progress");
         }
-        QueueDefinition definition = context.store().image().queue(queue.queue());
+        QueueDefinition definition = resources.store().image().queue(queue.queue());
         boolean isDelayQueue = definition != null && definition.type().holdsUntilDue();
         return HandlerResponse.ok(new Page(
                 page.messages().stream()
@@ -151,8 +171,8 @@ public final class BackupResource {
      * Reads a page of messages. A "leader changed" error becomes a retryable 503 if the cursor's leader is still
      * starting, as for a new queue, or if this is the first page, which any leader can serve.
      */
-    private static QueuePage readPage(ControlContext context, QueuePlacement queue, QueuePage.Cursor cursor) {
-        return Await.result(context.replicas().readPage(cursor).exceptionally(failure -> {
+    private QueuePage readPage(QueuePlacement queue, QueuePage.Cursor cursor) {
+        return Await.result(leaders.get().readPage(cursor).exceptionally(failure -> {
             Throwable cause = Causes.unwrap(failure);
             boolean isRetryable =
                     cursor.epoch() == queue.epoch() || cursor.after().equals(MessageId.ZERO);
@@ -184,10 +204,9 @@ public final class BackupResource {
         if (forwarded != null) {
             return forwarded;
         }
-        ControlContext context = resources.context();
         RestoreRequest batch = request.json(RestoreRequest.class);
-        RestorePage page = new RestorePage(batch.restore, batch.first, assemble(batch, queue, context));
-        return HandlerResponse.ok(Await.result(context.replicas()
+        RestorePage page = new RestorePage(batch.restore, batch.first, assemble(batch, queue));
+        return HandlerResponse.ok(Await.result(leaders.get()
                 .restore(queue, page)
                 .exceptionally(failure -> {
                     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
@@ -197,7 +216,7 @@ public final class BackupResource {
                 })));
     }
 
-    private List<SavedMessage> assemble(RestoreRequest request, QueuePlacement queue, ControlContext context) {
+    private List<SavedMessage> assemble(RestoreRequest request, QueuePlacement queue) {
         List<BackupMessage> messages = request.messages;
         if (messages == null || messages.isEmpty()) {
             return List.of();
@@ -218,7 +237,7 @@ public final class BackupResource {
         }
         BodyAssembler.MessageKey key =
                 new BodyAssembler.MessageKey(queue.incarnation(), request.restore, request.first);
-        byte[] body = assembler.add(key, part, message.decodeBody(), context);
+        byte[] body = assembler.add(key, part, message.decodeBody(), memory.get(), executor.get());
         return body == null ? List.of() : List.of(message.toSavedMessage(body));
     }
 
@@ -231,27 +250,27 @@ public final class BackupResource {
     /** Restores messages by publishing them, so the queue's limits apply. Kept for leveretctl 0.3.0. */
     private HandlerResponse write(ControlRequest request) {
         QueueName name = requirePlacement(request).queue();
-        ControlContext context = resources.context();
+        QueueDirectory directory = queues.get();
         PublishPath path = requireUnblockedPath(name);
         List<Message> messages = request.requiredField("messages").values().stream()
                 .map(element -> Json.convert(element, BackupMessage.class))
                 .map(message -> message.toSavedMessage(message.decodeBody()).message())
                 .toList();
-        Await.result(context.queues().whenReady(name));
-        QueueHandle queue = context.queues().find(name);
+        Await.result(directory.whenReady(name));
+        QueueHandle queue = directory.find(name);
         if (queue == null) {
             throw queueGone();
         }
         List<RoutedMessage> admitted =
                 messages.stream().map(message -> path.admit(message, queue)).toList();
         // Mark as redelivered, because the original cluster may already have delivered any of them.
-        int refused = Await.result(
-                context.vhosts().newPublisher(context.executor(), false).publishAndClose(path, admitted, true));
+        int refused =
+                Await.result(vhosts.get().newPublisher(executor.get(), false).publishAndClose(path, admitted, true));
         if (refused > 0) {
             throw ControlApiException.badRequest(
                     "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
         }
-        if (!queue.equals(context.queues().find(name))) {
+        if (!queue.equals(directory.find(name))) {
             throw queueGone(); // a deleted queue confirms publishes without storing them
         }
         return HandlerResponse.noContent();

@@ -1,7 +1,6 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.node.control.http.ControlApiException;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
@@ -26,11 +25,12 @@ final class BodyAssembler {
     private long partCount;
 
     /** Adds a part. Returns the complete body after the last part, and null otherwise. */
-    synchronized byte @Nullable [] add(MessageKey key, BackupMessage.Part part, byte[] bytes, ControlContext context) {
+    synchronized byte @Nullable [] add(
+            MessageKey key, BackupMessage.Part part, byte[] bytes, MessagePool memory, SerialExecutor executor) {
         validatePart(part, bytes.length);
         if (part.offset() == 0) {
             releaseIfIdle(partCount);
-            MessagePool.Share share = context.memory().share(MessagePool.Use.JOBS);
+            MessagePool.Share share = memory.share(MessagePool.Use.JOBS);
             if (!share.tryAcquire(part.size())) {
                 share.close();
                 throw ControlApiException.unavailable(
@@ -46,7 +46,6 @@ final class BodyAssembler {
         long partNumber = ++partCount;
         byte[] completeBody = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
         if (completeBody == null) {
-            SerialExecutor executor = context.executor();
             executor.execute(() -> executor.schedule(() -> releaseIfIdle(partNumber), IDLE_TIMEOUT_NANOS));
         } else {
             releaseIfIdle(partNumber);

@@ -23,6 +23,7 @@ import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -47,11 +49,13 @@ public final class BrowseResource {
 
     private final ResourceContext resources;
     private final NodeClock clock;
+    private final Supplier<LocalLeaders> leaders;
     private final Semaphore searches = new Semaphore(MAX_SEARCHES, true);
 
-    public BrowseResource(ResourceContext resources, NodeClock clock) {
+    public BrowseResource(ResourceContext resources, NodeClock clock, Supplier<LocalLeaders> leaders) {
         this.resources = resources;
         this.clock = clock;
+        this.leaders = leaders;
     }
 
     public void addTo(Routes routes) {
@@ -190,7 +194,7 @@ public final class BrowseResource {
     }
 
     private QueueReader reader(QueuePlacement queue) {
-        return resources.context().replicas().reader(queue);
+        return leaders.get().reader(queue);
     }
 
     private static MessageId messageId(ControlRequest request, QueuePlacement queue) {

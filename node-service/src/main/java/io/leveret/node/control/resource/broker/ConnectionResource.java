@@ -17,7 +17,7 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.ConnectionCloser;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ConsumerViews;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Routes for the connections, channels and consumers of all nodes. */
@@ -37,9 +38,11 @@ public final class ConnectionResource {
     private static final String DEFAULT_REASON = "Closed via management plugin";
 
     private final ResourceContext resources;
+    private final Supplier<ConnectionCloser> closer;
 
-    public ConnectionResource(ResourceContext resources) {
+    public ConnectionResource(ResourceContext resources, Supplier<ConnectionCloser> closer) {
         this.resources = resources;
+        this.closer = closer;
     }
 
     public void addTo(Routes routes) {
@@ -98,9 +101,8 @@ public final class ConnectionResource {
             throw ControlApiException.notFound();
         }
         String reason = request.headers().getOrDefault("x-reason", DEFAULT_REASON);
-        ControlContext context = resources.context();
-        if (connection.node().equals(context.store().localNode().value())) {
-            context.connections().close(connection.name(), reason);
+        if (connection.node().equals(resources.store().localNode().value())) {
+            closer.get().close(connection.name(), reason);
             return HandlerResponse.noContent();
         }
         return resources
@@ -114,10 +116,8 @@ public final class ConnectionResource {
     }
 
     private HandlerResponse closeLocal(ControlRequest request) {
-        boolean isClosed = resources
-                .context()
-                .connections()
-                .close(request.pathParam("name"), request.query().getOrDefault("reason", DEFAULT_REASON));
+        boolean isClosed =
+                closer.get().close(request.pathParam("name"), request.query().getOrDefault("reason", DEFAULT_REASON));
         if (!isClosed) {
             throw ControlApiException.notFound();
         }

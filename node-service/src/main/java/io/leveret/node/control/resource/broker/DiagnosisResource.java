@@ -8,15 +8,11 @@ import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.view.ClusterView;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,26 +59,18 @@ public final class DiagnosisResource {
     }
 
     private NodeDiagnoses localList(DiagnosisQuery query) {
-        List<DiagnosedQueue> queues = localQueues(resources.context()).stream()
+        List<DiagnosedQueue> queues = resources.cluster().localDiagnoses().stream()
                 .filter(queue -> query.includes(queue.vhost()))
                 .toList();
         return new NodeDiagnoses(resources.store().localNode().value(), DiagnosisList.of(queues, query.limit()));
     }
 
     /** Returns the {@link DiagnosedQueue#rank ranks} of the diagnosed queues that this node leads. */
-    static QueueValues localRanks(ControlContext context) {
+    static QueueValues localRanks(ClusterView cluster) {
         Map<String, Map<String, Double>> ranks = new HashMap<>();
-        for (DiagnosedQueue queue : localQueues(context)) {
+        for (DiagnosedQueue queue : cluster.localDiagnoses()) {
             ranks.computeIfAbsent(queue.vhost(), vhost -> new HashMap<>()).put(queue.name(), (double) queue.rank());
         }
-        return new QueueValues(ranks, Set.of(context.store().localNode().value()));
-    }
-
-    private static List<DiagnosedQueue> localQueues(ControlContext context) {
-        Collection<QueuePlacement> queues =
-                context.store().cluster().placements().values();
-        return context.statistics()
-                .diagnoses()
-                .list(queues.size(), () -> Await.result(context.replicas().flows(queues)));
+        return new QueueValues(ranks, Set.of(cluster.store().localNode().value()));
     }
 }

@@ -25,6 +25,7 @@ import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -34,6 +35,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.JsonProperties;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -42,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** Routes that publish and get individual messages, and the aliveness test, which does both. */
@@ -60,10 +63,18 @@ public final class MessageResource {
 
     private final ResourceContext resources;
     private final NodeClock clock;
+    private final Supplier<VirtualHosts> vhosts;
+    private final Supplier<SerialExecutor> executor;
 
-    public MessageResource(ResourceContext resources, NodeClock clock) {
+    public MessageResource(
+            ResourceContext resources,
+            NodeClock clock,
+            Supplier<VirtualHosts> vhosts,
+            Supplier<SerialExecutor> executor) {
         this.resources = resources;
         this.clock = clock;
+        this.vhosts = vhosts;
+        this.executor = executor;
     }
 
     public void addTo(Routes routes) {
@@ -109,8 +120,7 @@ public final class MessageResource {
     private PublishAnswer publish(VirtualHost vhost, PublishPath path, Message message) {
         RoutedMessage routed = admit(vhost, path, message, false);
         refuseIfBlocked(path);
-        ConfirmAggregator confirms =
-                resources.context().vhosts().newPublisher(resources.context().executor(), false);
+        ConfirmAggregator confirms = vhosts.get().newPublisher(executor.get(), false);
         int refused = Await.result(confirms.publishAndClose(path, List.of(routed), false));
         return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
     }
@@ -169,7 +179,7 @@ public final class MessageResource {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toApiError(queue, failure))));
         Integer truncate = options.truncate();
         MessageFetcher fetcher = new MessageFetcher(
-                resources.context().executor(),
+                executor.get(),
                 handle,
                 truncate == null ? MAX_RESPONSE_BYTES : Math.min(MAX_RESPONSE_BYTES, Math.max(0, truncate)),
                 new SizeAndTimeBudget(request.memory(), clock));
@@ -277,8 +287,8 @@ public final class MessageResource {
         PublishAnswer result =
                 publish(vhost, path, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
         QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NO_OWNER));
-        List<MessageFetcher.Fetched> fetched = Await.result(
-                new MessageFetcher(resources.context().executor(), handle, 0, bytes -> true).fetch(1, Settlement.ACK));
+        List<MessageFetcher.Fetched> fetched =
+                Await.result(new MessageFetcher(executor.get(), handle, 0, bytes -> true).fetch(1, Settlement.ACK));
         boolean isAlive = Boolean.TRUE.equals(result.isConfirmed()) && !fetched.isEmpty();
         return isAlive
                 ? HandlerResponse.ok(Map.of("status", "ok"))

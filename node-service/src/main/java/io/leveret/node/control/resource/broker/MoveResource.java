@@ -14,6 +14,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.PermissionChecker;
@@ -22,6 +23,7 @@ import io.leveret.node.broker.browse.QueueReader;
 import io.leveret.node.broker.browse.QueueReader.Range;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.move.MessageMoveManager;
 import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.broker.move.MoveSubject;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -38,7 +40,7 @@ import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Comparator;
@@ -47,6 +49,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes that move, dead-letter, requeue and delete a queue's messages: see docs/operating/messages.md. */
@@ -60,9 +63,22 @@ public final class MoveResource {
     private static final long DRY_RUN_POLL_MILLIS = 10;
 
     private final ResourceContext resources;
+    private final Supplier<MessageMoveManager> moveManager;
+    private final Supplier<Authenticator> authenticator;
+    private final Supplier<LocalLeaders> leaders;
+    private final Supplier<SerialExecutor> executor;
 
-    public MoveResource(ResourceContext resources) {
+    public MoveResource(
+            ResourceContext resources,
+            Supplier<MessageMoveManager> moveManager,
+            Supplier<Authenticator> authenticator,
+            Supplier<LocalLeaders> leaders,
+            Supplier<SerialExecutor> executor) {
         this.resources = resources;
+        this.moveManager = moveManager;
+        this.authenticator = authenticator;
+        this.leaders = leaders;
+        this.executor = executor;
     }
 
     public void addTo(Routes routes) {
@@ -74,8 +90,7 @@ public final class MoveResource {
                 .add(MessageOperations.CANCEL_MOVE, this::cancel)
                 .add(
                         PeerOperations.MOVES,
-                        request ->
-                                HandlerResponse.ok(resources.context().moves().movesFrom(readableQueue(request))))
+                        request -> HandlerResponse.ok(moveManager.get().movesFrom(readableQueue(request))))
                 .add(PeerOperations.CANCEL_MOVE, this::cancelLocally);
     }
 
@@ -200,17 +215,17 @@ public final class MoveResource {
     }
 
     private HandlerResponse startLocally(QueuePlacement queue, MoveRequest spec, @Nullable Login author) {
-        ControlContext context = resources.context();
         PermissionChecker permissions = author == null
                 ? resources.permissionsOf(null)
-                : context.authenticator().checkerFor(author);
+                : authenticator.get().checkerFor(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NO_OWNER));
         MoveSubject subject =
                 spec.isSelective() || spec.isDryRun() ? select(source, queue, spec.ids()) : backlog(source, queue);
-        SerialExecutor loop = Objects.requireNonNullElse(context.replicas().eventLoop(queue), context.executor());
+        SerialExecutor loop = Objects.requireNonNullElse(leaders.get().eventLoop(queue), executor.get());
         try {
-            MoveView move = context.moves()
+            MoveView move = moveManager
+                    .get()
                     .start(vhost, subject, spec, loop, () -> accessError(permissions, queue.queue(), spec));
             return new HandlerResponse(201, spec.isDryRun() ? awaitBriefly(queue.queue(), move) : move, Map.of());
         } catch (BrokerException e) {
@@ -221,7 +236,7 @@ public final class MoveResource {
     /** Limits a move from the head of the queue to the messages that it has now. */
     private MoveSubject backlog(QueueHandle source, QueuePlacement queue) {
         long readyCount = Await.result(source.counts()).ready();
-        QueueReader reader = resources.context().replicas().reader(queue);
+        QueueReader reader = leaders.get().reader(queue);
         MessageId lastId = MessageScan.await(reader.list(Range.ALL, 0)).until();
         QueueDefinition definition = resources.store().image().queue(queue.queue());
         boolean hasPriorities =
@@ -231,8 +246,8 @@ public final class MoveResource {
 
     /** Limits a move to the given ids, or to the messages that the queue has now. */
     private MoveSubject select(QueueHandle source, QueuePlacement queue, @Nullable List<String> ids) {
-        QueueReader reader = resources.context().replicas().reader(queue);
-        MessageTaker taker = resources.context().replicas().taker(queue);
+        QueueReader reader = leaders.get().reader(queue);
+        MessageTaker taker = leaders.get().taker(queue);
         if (ids == null) {
             QueueReader.Slice start = MessageScan.await(reader.list(Range.ALL, 0));
             return MoveSubject.of(
@@ -251,7 +266,7 @@ public final class MoveResource {
         MoveView move = started;
         for (int poll = 0; poll < DRY_RUN_POLLS && !move.hasEnded(); poll++) {
             Await.sleepMillis(DRY_RUN_POLL_MILLIS);
-            move = resources.context().moves().movesFrom(queue).stream()
+            move = moveManager.get().movesFrom(queue).stream()
                     .filter(view -> view.id().equals(started.id()))
                     .findAny()
                     .orElse(move);
@@ -262,9 +277,8 @@ public final class MoveResource {
     /** Lists moves of messages out of the queue, newest first. Queries all nodes, as the leader may have changed. */
     private List<MoveView> listMoves(ControlRequest request, RequestForwarder forwarder) {
         QueueName name = forwarder.requireQueue(readableQueue(request)).queue();
-        List<MoveView> moves = resources
-                .cluster()
-                .collectAll(resources.context().moves().movesFrom(name), localPath(request), MoveView.class);
+        List<MoveView> moves =
+                resources.cluster().collectAll(moveManager.get().movesFrom(name), localPath(request), MoveView.class);
         Map<String, Long> offsets = resources.cluster().clockOffsets();
         moves.replaceAll(move -> move.minusClockOffset(offsets.getOrDefault(move.node(), 0L)));
         moves.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
@@ -283,7 +297,7 @@ public final class MoveResource {
     }
 
     private HandlerResponse cancelLocally(ControlRequest request) {
-        resources.context().moves().cancel(readableQueue(request));
+        moveManager.get().cancel(readableQueue(request));
         return HandlerResponse.noContent();
     }
 

@@ -4,11 +4,9 @@ import io.leveret.model.NodeName;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.ClusterOperations;
-import io.leveret.model.api.LocalOperations;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.CounterSet;
-import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
@@ -16,6 +14,7 @@ import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.NodeLoad;
 import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.control.http.ControlApiException;
@@ -24,7 +23,6 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.MissingNodeCollector;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ConnectivityReader;
@@ -40,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +48,11 @@ public final class OverviewResource {
     public static final String PRODUCT = "Leveret";
 
     private final ResourceContext resources;
+    private final Supplier<String> version;
 
-    public OverviewResource(ResourceContext resources) {
+    public OverviewResource(ResourceContext resources, Supplier<String> version) {
         this.resources = resources;
+        this.version = version;
     }
 
     public void addTo(Routes routes) {
@@ -112,7 +113,6 @@ public final class OverviewResource {
             List<NodeReport> reports,
             boolean skipStats) {
         ClusterView cluster = resources.cluster();
-        ControlContext context = cluster.context();
         if (!skipStats) {
             vhosts.forEach(vhost -> ClusterView.reportUncountedNodes(image, vhost));
         }
@@ -128,7 +128,7 @@ public final class OverviewResource {
                         "detailed",
                         List.of(600)),
                 LocalStatistics.EXCHANGE_TYPES,
-                context.version(),
+                version.get(),
                 PRODUCT,
                 RabbitMq.VERSION,
                 ParameterResource.clusterName(image.definitions()),
@@ -152,8 +152,8 @@ public final class OverviewResource {
                                 .sum(),
                         totals.consumers()),
                 0,
-                context.store().localNode().value(),
-                skipStats ? List.of() : listeners(cluster),
+                cluster.store().localNode().value(),
+                skipStats ? List.of() : cluster.listeners(),
                 List.of(),
                 missingNodes.isEmpty() ? null : missingNodes);
     }
@@ -180,11 +180,6 @@ public final class OverviewResource {
         return sum;
     }
 
-    /** Returns the listeners of all nodes that respond. */
-    public static List<ListenerView> listeners(ClusterView cluster) {
-        return cluster.collectAll(cluster.context().listeners().openListeners(), LocalOperations.LISTENERS);
-    }
-
     private List<NodeView> nodes(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -201,8 +196,8 @@ public final class OverviewResource {
     }
 
     private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load, Connectivity connectivity) {
-        ControlContext context = resources.context();
-        boolean isSelf = node.name().equals(context.store().localNode());
+        MetadataStore store = resources.store();
+        boolean isSelf = node.name().equals(store.localNode());
         NodeFigures stats = report == null ? null : report.figures();
         return new NodeView(
                 node.name().value(),
@@ -213,15 +208,15 @@ public final class OverviewResource {
                         .toList(),
                 stats,
                 node.role(),
-                context.store().cluster().zone(node.name()),
+                store.cluster().zone(node.name()),
                 report == null ? null : report.version(),
-                node.name().equals(context.store().raftLeader()),
+                node.name().equals(store.raftLeader()),
                 report != null && report.isPaused(),
                 load.leaders(),
                 load.replicas() - load.leaders(),
                 report == null ? null : counters(report),
                 report == null ? null : report.memory(),
-                context.store().cluster().isDraining(node.name()),
+                store.cluster().isDraining(node.name()),
                 isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside(),
                 report == null ? null : resources.cluster().clockOffsets().get(report.node()));
     }

@@ -10,6 +10,7 @@ import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.ParameterView;
 import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.ReservedNames;
@@ -26,6 +27,7 @@ import io.leveret.node.control.resource.bridge.StandbyResource;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,10 +40,15 @@ public final class ParameterResource {
 
     private final ResourceContext resources;
     private final ShovelList shovels;
+    private final StandbyResource standby;
+    private final Supplier<Permissions> permissions;
 
-    public ParameterResource(ResourceContext resources) {
+    public ParameterResource(
+            ResourceContext resources, ShovelList shovels, StandbyResource standby, Supplier<Permissions> permissions) {
         this.resources = resources;
-        this.shovels = new ShovelList(resources);
+        this.shovels = shovels;
+        this.standby = standby;
+        this.permissions = permissions;
     }
 
     public void addTo(Routes routes) {
@@ -139,7 +146,7 @@ public final class ParameterResource {
     }
 
     private ParameterPermissions permissions(ControlRequest request) {
-        return new ParameterPermissions(resources.context().permissions(), resources.clusterPermissions(request));
+        return new ParameterPermissions(permissions.get(), resources.clusterPermissions(request));
     }
 
     private @Nullable ParameterDefinition findExisting(ControlRequest request) {
@@ -159,7 +166,7 @@ public final class ParameterResource {
         if (request.pathParam("component").equals(ShovelReader.COMPONENT)
                 && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
                 && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE) {
-            new StandbyResource(resources).promote(request);
+            standby.promote(request);
             return HandlerResponse.noContent();
         }
         if (request.pathParam("component").equals(RuntimeParameters.POLICY)) {

@@ -102,7 +102,7 @@ public final class QueueListResource {
     }
 
     private static CompletableFuture<NodeReport> localReport(ClusterView cluster, QueueNames names) {
-        return cluster.localReport(placements(cluster.context().store().cluster(), names));
+        return cluster.localReport(placements(cluster.store().cluster(), names));
     }
 
     /** Returns the leader and mirror assignments of the named queues, skipping queues that do not exist. */
@@ -130,7 +130,7 @@ public final class QueueListResource {
         String path = PeerOperations.QUEUE_VALUES.path(measure.word());
         if (measure == QueueMeasure.DIAGNOSIS) {
             return merge(cluster.queryAllBlocking(
-                    () -> DiagnosisResource.localRanks(cluster.context()), path, Map.of(), QueueValues.class));
+                    () -> DiagnosisResource.localRanks(cluster), path, Map.of(), QueueValues.class));
         }
         return merge(cluster.queryAll(localValues(cluster, measure), path, Map.of(), QueueValues.class));
     }
@@ -154,7 +154,7 @@ public final class QueueListResource {
 
     private static CompletableFuture<QueueValues> localValues(ClusterView cluster, QueueMeasure measure) {
         if (measure == QueueMeasure.DIAGNOSIS) {
-            return CompletableFuture.completedFuture(DiagnosisResource.localRanks(cluster.context()));
+            return CompletableFuture.completedFuture(DiagnosisResource.localRanks(cluster));
         }
         return cluster.localReport(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
                 .thenApply(report -> valuesIn(report, measure));

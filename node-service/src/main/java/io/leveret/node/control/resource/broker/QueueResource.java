@@ -17,6 +17,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.QueueDeclaration;
+import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Await;
@@ -45,6 +46,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -54,9 +56,13 @@ public final class QueueResource {
     private static final Duration COUNTS_TIMEOUT = Duration.ofSeconds(1);
 
     private final ResourceContext resources;
+    private final Supplier<LocalLeaders> leaders;
+    private final Supplier<QueueDirectory> queues;
 
-    public QueueResource(ResourceContext resources) {
+    public QueueResource(ResourceContext resources, Supplier<LocalLeaders> leaders, Supplier<QueueDirectory> queues) {
         this.resources = resources;
+        this.leaders = leaders;
+        this.queues = queues;
     }
 
     public void addTo(Routes routes) {
@@ -149,8 +155,8 @@ public final class QueueResource {
         if (placement == null || leader == null || placement.replicas().size() < 2 || !image.isLive(leader)) {
             return Map.of();
         }
-        if (leader.equals(cluster.context().store().localNode())) {
-            return Await.result(cluster.context().replicas().mirrorProgress(name));
+        if (leader.equals(cluster.store().localNode())) {
+            return Await.result(leaders.get().mirrorProgress(name));
         }
         Map<NodeName, MirrorProgress> byNode = new HashMap<>();
         JsonNode response =
@@ -167,13 +173,12 @@ public final class QueueResource {
         String vhost = request.query().get("vhost");
         ClusterView cluster = resources.cluster();
         Selection selection = vhost == null ? Selection.ALL : new Selection(new VhostName(vhost), null);
-        return HandlerResponse.ok(
-                SyncProgress.local(cluster, cluster.context().store().cluster(), selection));
+        return HandlerResponse.ok(SyncProgress.local(cluster, cluster.store().cluster(), selection));
     }
 
     private HandlerResponse localMirrors(ControlRequest request) {
         Map<String, MirrorProgress> byName = new HashMap<>();
-        Await.result(resources.context().replicas().mirrorProgress(name(request)))
+        Await.result(leaders.get().mirrorProgress(name(request)))
                 .forEach((node, progress) -> byName.put(node.value(), progress));
         return HandlerResponse.ok(byName);
     }
@@ -205,7 +210,7 @@ public final class QueueResource {
      */
     private @Nullable HandlerResponse forwardDeclare(ControlRequest request, QueueName name, String node) {
         ClusterView cluster = resources.cluster();
-        if (node.isEmpty() || node.equals(cluster.context().store().localNode().value())) {
+        if (node.isEmpty() || node.equals(cluster.store().localNode().value())) {
             return null;
         }
         if (!cluster.image().isLive(new NodeName(node))) {
@@ -245,7 +250,7 @@ public final class QueueResource {
         String note = describeContents(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
-            QueueHandle handle = resources.context().queues().find(name);
+            QueueHandle handle = queues.get().find(name);
             if (handle != null) {
                 Await.result(handle.drainDeadLetters());
             }
@@ -263,7 +268,7 @@ public final class QueueResource {
     /** Describes what a deletion would drop. The count in queue.delete-ok omits unacked messages, and is 0 if unknown. */
     private String describeContents(QueueName name) {
         QueuePlacement placement = resources.store().cluster().placement(name);
-        QueueHandle handle = resources.context().queues().find(name);
+        QueueHandle handle = queues.get().find(name);
         QueueCounts counts = handle == null || placement == null || placement.leader() == null
                 ? null
                 : Await.resultOrNull(handle.counts(), COUNTS_TIMEOUT);
@@ -285,7 +290,7 @@ public final class QueueResource {
         if (request.login() == null) {
             // Wait for up-to-date metadata first, because a new queue's handle is created shortly after its definition.
             resources.cluster().image();
-            var handle = resources.context().queues().find(name);
+            var handle = queues.get().find(name);
             if (handle == null) {
                 throw ControlApiException.notFound();
             }
@@ -336,10 +341,10 @@ public final class QueueResource {
         if (leader == null || !image.isLive(leader)) {
             throw ControlApiException.badRequest("the queue has no leader");
         }
-        if (!leader.equals(cluster.context().store().localNode())) {
+        if (!leader.equals(cluster.store().localNode())) {
             return cluster.forward(
                     leader, request.method(), operation.path(name.vhost().value(), name.value()), request.body());
         }
-        return handler.apply(cluster.context().replicas());
+        return handler.apply(leaders.get());
     }
 }

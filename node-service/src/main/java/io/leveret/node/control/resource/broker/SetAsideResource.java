@@ -147,7 +147,7 @@ public final class SetAsideResource {
             throw ControlApiException.badRequest(
                     "the original queue of these messages is unknown. Name one with --queue");
         }
-        MetadataStore store = resources.requireWritable().store();
+        MetadataStore store = resources.requireWritable();
         ClusterImage image = Await.result(store.clusterUpToDate());
         if (image.placement(name) == null) {
             if (image.definitions().vhosts().get(name.vhost()) == null) {

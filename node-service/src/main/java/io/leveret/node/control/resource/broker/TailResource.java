@@ -13,19 +13,23 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.view.MessageContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /** Shows the newest messages of a queue without consuming them. */
 public final class TailResource {
     private static final String NO_OWNER = "";
 
     private final ResourceContext resources;
+    private final Supplier<LocalLeaders> leaders;
 
-    public TailResource(ResourceContext resources) {
+    public TailResource(ResourceContext resources, Supplier<LocalLeaders> leaders) {
         this.resources = resources;
+        this.leaders = leaders;
     }
 
     public void addTo(Routes routes) {
@@ -46,7 +50,7 @@ public final class TailResource {
 
     private HandlerResponse tailLocally(ControlRequest request, QueuePlacement queue) {
         List<TailedMessage> views = new ArrayList<>();
-        for (QueueTail.Entry entry : Await.result(resources.context().replicas().tail(queue))) {
+        for (QueueTail.Entry entry : Await.result(leaders.get().tail(queue))) {
             RecentMessages.Arrival arrival = entry.message();
             Message message = arrival.preview();
             if (message != null && !request.memory().tryReserve(message.memoryBytes())) {

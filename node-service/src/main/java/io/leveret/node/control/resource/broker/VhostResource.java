@@ -23,12 +23,14 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.spi.VhostInitializer;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.Totals;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueReport;
+import io.leveret.node.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -47,9 +50,14 @@ public final class VhostResource {
     private static final String MATCH_ALL = ".*";
 
     private final ResourceContext resources;
+    private final Supplier<VhostInitializer> initializer;
+    private final Supplier<Randomness> randomness;
 
-    public VhostResource(ResourceContext resources) {
+    public VhostResource(
+            ResourceContext resources, Supplier<VhostInitializer> initializer, Supplier<Randomness> randomness) {
         this.resources = resources;
+        this.initializer = initializer;
+        this.randomness = randomness;
     }
 
     public void addTo(Routes routes) {
@@ -188,13 +196,9 @@ public final class VhostResource {
 
     private void addDefaults(ControlRequest request, VhostName name) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        resources
-                .context()
-                .vhostInitializer()
-                .initialChanges(
-                        name,
-                        user -> image.user(user) != null,
-                        resources.context().randomness())
+        initializer
+                .get()
+                .initialChanges(name, user -> image.user(user) != null, randomness.get())
                 .forEach(change -> resources.submit(request, change));
     }
 

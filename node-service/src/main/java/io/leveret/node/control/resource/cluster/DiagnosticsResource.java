@@ -4,12 +4,12 @@ import io.leveret.model.Causes;
 import io.leveret.model.Values;
 import io.leveret.model.api.LocalOperations;
 import io.leveret.model.settings.LocalHost;
+import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.JsonProperties;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.RecentItems;
@@ -29,13 +29,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Operator routes for the log, threads, settings and host. Most also work while the broker is stopped or starting. */
 public final class DiagnosticsResource {
-    private final ResourceContext resources;
+    private final Supplier<Map<String, String>> settings;
+    private final Supplier<BrokerEvents> events;
 
-    public DiagnosticsResource(ResourceContext resources) {
-        this.resources = resources;
+    public DiagnosticsResource(Supplier<Map<String, String>> settings, Supplier<BrokerEvents> events) {
+        this.settings = settings;
+        this.events = events;
     }
 
     public void addTo(Routes routes) {
@@ -43,9 +46,7 @@ public final class DiagnosticsResource {
                 .add(LocalOperations.SET_LOG_LEVEL, DiagnosticsResource::setLevel)
                 .add(LocalOperations.ROTATE_LOG, request -> rotate())
                 .add(LocalOperations.EVENTS, this::events)
-                .add(
-                        LocalOperations.SETTINGS,
-                        request -> HandlerResponse.ok(resources.context().settings()))
+                .add(LocalOperations.SETTINGS, request -> HandlerResponse.ok(settings.get()))
                 .add(LocalOperations.RUNTIME, request -> runtime())
                 .add(LocalOperations.THREADS, request -> HandlerResponse.ok(ThreadSample.sampleAll()))
                 .add(LocalOperations.INTERFACES, request -> interfaces())
@@ -83,8 +84,7 @@ public final class DiagnosticsResource {
     }
 
     private HandlerResponse events(ControlRequest request) {
-        RecentItems.Slice<Message> slice =
-                slice(request, resources.context().events().watch());
+        RecentItems.Slice<Message> slice = slice(request, events.get().watch());
         return HandlerResponse.ok(new RecentItems.Slice<>(
                 slice.items().stream().map(DiagnosticsResource::toEventMap).toList(), slice.missed(), slice.next()));
     }

@@ -50,7 +50,7 @@ public final class ForgetResource {
     }
 
     private ClusterImage requireMember(ControlRequest request) {
-        ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
+        ClusterImage image = Await.result(resources.requireWritable().clusterUpToDate());
         if (!image.isMember(nodeName(request))) {
             throw ControlApiException.notFound();
         }
@@ -66,7 +66,7 @@ public final class ForgetResource {
         List<AtRiskQueue> atRisk = AtRiskQueue.of(image, node);
         rejectIfDataLoss(
                 node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
-        MetadataStore store = resources.requireWritable().store();
+        MetadataStore store = resources.requireWritable();
         if (image.node(node) == null) {
             // The node never came up, but only known nodes can be removed. Add it as a witness, which gets no queues.
             Await.outcome(

@@ -36,6 +36,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,10 +51,13 @@ public final class HealthResource {
 
     private final ResourceContext resources;
     private final NodeClock clock;
+    private final Supplier<List<ListenerCertificates>> certificates;
 
-    public HealthResource(ResourceContext resources, NodeClock clock) {
+    public HealthResource(
+            ResourceContext resources, NodeClock clock, Supplier<List<ListenerCertificates>> certificates) {
         this.resources = resources;
         this.clock = clock;
+        this.certificates = certificates;
     }
 
     public void addTo(Routes routes) {
@@ -109,7 +113,7 @@ public final class HealthResource {
             return failed(Map.of("status", "failed", "reason", "node " + name + " is down"));
         }
         if (name.equals(localName())
-                && resources.context().peerLinks().brokenPeers().isEmpty()) {
+                && resources.cluster().peerLinks().brokenPeers().isEmpty()) {
             return checkLocalAlarms();
         }
         List<NodeReport> reports = resources.cluster().reports(Set.of(Part.NODE), Selection.ALL);
@@ -190,7 +194,7 @@ public final class HealthResource {
                 * days
                 * Duration.ofDays(1).toSeconds();
         Instant deadline = Instant.ofEpochMilli(clock.currentTimeMillis()).plusSeconds((long) seconds);
-        List<Map<String, Object>> expired = resources.context().certificates().read().stream()
+        List<Map<String, Object>> expired = certificates.get().stream()
                 .filter(certificates -> certificates.isExpiringBy(deadline))
                 .map(this::describeExpiring)
                 .toList();
@@ -289,8 +293,7 @@ public final class HealthResource {
         boolean hasMajority = store.hasMajority();
         Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
         QuorumRisk risk = hasMajority
-                ? QuorumRisk.ofStop(
-                        store.localNode(), resources.context().voters().get(), image, connectivity)
+                ? QuorumRisk.ofStop(store.localNode(), resources.cluster().voters(), image, connectivity)
                 : QuorumRisk.PAUSED;
         if (risk == null) {
             return ok();

@@ -13,14 +13,17 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.broker.QueueResource;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.PlacementControl;
+import java.util.function.Supplier;
 
 /** Moves the leader of one queue to a chosen node. */
 public final class LeaderResource {
     private final ResourceContext resources;
+    private final Supplier<PlacementControl> planner;
 
-    public LeaderResource(ResourceContext resources) {
+    public LeaderResource(ResourceContext resources, Supplier<PlacementControl> planner) {
         this.resources = resources;
+        this.planner = planner;
     }
 
     public void addTo(Routes routes) {
@@ -29,7 +32,7 @@ public final class LeaderResource {
 
     private HandlerResponse move(ControlRequest request) {
         QueueName name = QueueResource.name(request);
-        ControlContext context = resources.requireWritable();
+        resources.requireWritable();
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
         NodeName target =
@@ -37,7 +40,7 @@ public final class LeaderResource {
         if (forwarder.requireLeader(queue).equals(target)) {
             return HandlerResponse.noContent();
         }
-        if (!Await.result(context.planner().moveLeader(name, target))) {
+        if (!Await.result(planner.get().moveLeader(name, target))) {
             throw ControlApiException.badRequest(
                     target + " cannot lead queue " + name + ": " + refusalReason(queue, target, forwarder.image()));
         }

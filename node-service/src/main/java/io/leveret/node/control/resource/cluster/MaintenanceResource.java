@@ -14,6 +14,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -26,7 +27,8 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.ListenerControl;
+import io.leveret.node.control.spi.PlacementControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
@@ -51,9 +53,22 @@ public final class MaintenanceResource {
     private static final Predicate<QueueType> ANY_TYPE = type -> true;
 
     private final ResourceContext resources;
+    private final MirrorSyncResource mirrorSync;
+    private final Supplier<ListenerControl> listeners;
+    private final Supplier<BridgeManager> bridges;
+    private final Supplier<PlacementControl> planner;
 
-    public MaintenanceResource(ResourceContext resources) {
+    public MaintenanceResource(
+            ResourceContext resources,
+            MirrorSyncResource mirrorSync,
+            Supplier<ListenerControl> listeners,
+            Supplier<BridgeManager> bridges,
+            Supplier<PlacementControl> planner) {
         this.resources = resources;
+        this.mirrorSync = mirrorSync;
+        this.listeners = listeners;
+        this.bridges = bridges;
+        this.planner = planner;
     }
 
     public void addTo(Routes routes) {
@@ -81,17 +96,16 @@ public final class MaintenanceResource {
     private HandlerResponse drain(ControlRequest request) {
         HandlerResponse response = setDraining(true);
         if (request.flag(SYNC)) {
-            Await.result(MirrorSyncResource.start(
-                    resources.context(), resources.cluster().image(), SyncRequest.ALL));
+            Await.result(mirrorSync.start(resources.cluster().image(), SyncRequest.ALL));
         }
         return response;
     }
 
     private HandlerResponse setDraining(boolean isDraining) {
-        MetadataStore store = resources.requireWritable().store();
+        MetadataStore store = resources.requireWritable();
         Await.outcome(store.propose(new ClusterCommand.SetDraining(store.localNode(), isDraining)));
         return NodeResource.mapErrors(() -> {
-            Await.result(resources.context().listeners().whenUpdated());
+            Await.result(listeners.get().whenUpdated());
             return HandlerResponse.noContent();
         });
     }
@@ -114,16 +128,14 @@ public final class MaintenanceResource {
         Map<String, @Nullable Object> byNode = new TreeMap<>();
         cluster.tryGetAll(new RequestForwarder(cluster).otherLiveNodes(), LocalOperations.MAINTENANCE.path())
                 .forEach((node, status) -> byNode.put(node.value(), status));
-        byNode.put(
-                cluster.context().store().localNode().value(), progress(false).body());
+        byNode.put(cluster.store().localNode().value(), progress(false).body());
         return HandlerResponse.ok(byNode);
     }
 
     /** Reports this node's drain progress. If {@code isSynchronising}, assumes that lagging mirrors will catch up. */
     private HandlerResponse progress(boolean isSynchronising) {
-        ControlContext context = resources.context();
         ClusterImage image = resources.cluster().image();
-        NodeName self = context.store().localNode();
+        NodeName self = resources.store().localNode();
         DrainForecast drain = DrainForecast.of(image, self, isSynchronising);
         NodeReport report =
                 Await.result(resources.cluster().localReport(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
@@ -131,15 +143,13 @@ public final class MaintenanceResource {
                 image.isDraining(self),
                 Objects.requireNonNull(report.connections()).size(),
                 drain.movableCount(),
-                context.bridges().pendingHandoverCount(),
+                bridges.get().pendingHandoverCount(),
                 drain.unmovableQueues().stream().map(QueueName::toString).toList()));
     }
 
     private HandlerResponse rebalanceProgress() {
-        RebalanceProgress progress = resources
-                .context()
-                .planner()
-                .rebalanceProgress(() -> resources.cluster().image());
+        RebalanceProgress progress =
+                planner.get().rebalanceProgress(() -> resources.cluster().image());
         if (progress == null) {
             throw ControlApiException.notFound();
         }
@@ -148,21 +158,18 @@ public final class MaintenanceResource {
 
     private RebalancePlan rebalancePlan(ControlRequest request, Predicate<QueueType> types) {
         ToLongFunction<QueueName> weights = weights(request, types);
-        return resources
-                .context()
-                .planner()
-                .rebalancePlan(resources.cluster().image(), weights, !request.flag(LEADERS_ONLY));
+        return planner.get().rebalancePlan(resources.cluster().image(), weights, !request.flag(LEADERS_ONLY));
     }
 
     private HandlerResponse rebalance(ControlRequest request, Predicate<QueueType> types) {
-        Await.result(
-                resources.requireWritable().planner().rebalance(weights(request, types), !request.flag(LEADERS_ONLY)));
+        resources.requireWritable();
+        Await.result(planner.get().rebalance(weights(request, types), !request.flag(LEADERS_ONLY)));
         return HandlerResponse.noContent();
     }
 
     private HandlerResponse cancelRebalance() {
-        return HandlerResponse.ok(Map.of(
-                "cancelled", Await.result(resources.requireWritable().planner().cancelRebalance())));
+        resources.requireWritable();
+        return HandlerResponse.ok(Map.of("cancelled", Await.result(planner.get().cancelRebalance())));
     }
 
     private static Predicate<QueueType> ofType(ControlRequest request) {

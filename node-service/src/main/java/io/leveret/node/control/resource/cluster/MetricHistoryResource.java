@@ -11,10 +11,12 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.metrics.LocalStatistics;
 import io.leveret.node.metrics.MetricHistory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +27,11 @@ public final class MetricHistoryResource {
     private static final int MAX_METRICS = 32;
 
     private final ResourceContext resources;
+    private final Supplier<LocalStatistics> statistics;
 
-    public MetricHistoryResource(ResourceContext resources) {
+    public MetricHistoryResource(ResourceContext resources, Supplier<LocalStatistics> statistics) {
         this.resources = resources;
+        this.statistics = statistics;
     }
 
     public void addTo(Routes routes) {
@@ -59,9 +63,8 @@ public final class MetricHistoryResource {
             Window window = new Window(
                     Integer.parseInt(query.getOrDefault("age", "0")),
                     Integer.parseInt(query.getOrDefault("step", "0")));
-            history = resources
-                    .context()
-                    .statistics()
+            history = statistics
+                    .get()
                     .history(kind(request), query.getOrDefault("vhost", ""), query.getOrDefault("name", ""), window);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("invalid vhost, name, age or step: " + e.getMessage());

@@ -12,54 +12,56 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.view.ClusterView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Routes that start mirror synchronisation for many queues. Each node handles the queues that it leads. */
 public final class MirrorSyncResource {
 
     private final ResourceContext resources;
+    private final Supplier<LocalLeaders> leaders;
 
-    public MirrorSyncResource(ResourceContext resources) {
+    public MirrorSyncResource(ResourceContext resources, Supplier<LocalLeaders> leaders) {
         this.resources = resources;
+        this.leaders = leaders;
     }
 
     public void addTo(Routes routes) {
         routes.add(ClusterOperations.SYNC_MIRRORS, request -> startOnAllNodes(request.json(SyncRequest.class)))
                 .add(PeerOperations.SYNC_MIRRORS, request -> {
                     ClusterImage image = resources.cluster().image();
-                    return HandlerResponse.ok(
-                            Await.result(start(resources.context(), image, request.json(SyncRequest.class))));
+                    return HandlerResponse.ok(Await.result(start(image, request.json(SyncRequest.class))));
                 });
     }
 
     private HandlerResponse startOnAllNodes(SyncRequest request) {
-        ControlContext context = resources.requireWritable();
+        resources.requireWritable();
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         long requested = unsyncedQueues(image, image.placements().values().stream(), request)
                 .count();
-        long started = cluster
-                .queryAll(start(context, image, request), PeerOperations.SYNC_MIRRORS.path(), request, Long.class)
-                .stream()
-                .mapToLong(Long::longValue)
-                .sum();
+        long started =
+                cluster
+                        .queryAll(start(image, request), PeerOperations.SYNC_MIRRORS.path(), request, Long.class)
+                        .stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
         return HandlerResponse.ok(new SyncRequest.Result(started, Math.max(0, requested - started)));
     }
 
     /** Starts synchronising the matching queues that this node leads, and completes with the number started. */
-    static CompletableFuture<Long> start(ControlContext context, ClusterImage image, SyncRequest request) {
-        NodeName self = context.store().localNode();
+    CompletableFuture<Long> start(ClusterImage image, SyncRequest request) {
+        NodeName self = resources.store().localNode();
         List<CompletableFuture<Boolean>> results = unsyncedQueues(
                         image,
                         image.placements().values().stream().filter(placement -> placement.isLedBy(self)),
                         request)
-                .map(condition -> context.replicas()
-                        .synchronise(condition.placement().queue())
-                        .toCompletableFuture())
+                .map(condition ->
+                        leaders.get().synchronise(condition.placement().queue()).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(ignored ->

@@ -16,7 +16,9 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.broker.SetAsideResource;
+import io.leveret.node.control.spi.AlarmControl;
 import io.leveret.node.control.spi.DiscoveryClient;
+import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
@@ -32,9 +34,13 @@ import tools.jackson.databind.JsonNode;
 /** Routes that concern only this node: control of its process, and its reports to other nodes. */
 public final class NodeResource {
     private final ResourceContext resources;
+    private final Supplier<ListenerControl> listeners;
+    private final Supplier<AlarmControl> alarms;
 
-    public NodeResource(ResourceContext resources) {
+    public NodeResource(ResourceContext resources, Supplier<ListenerControl> listeners, Supplier<AlarmControl> alarms) {
         this.resources = resources;
+        this.listeners = listeners;
+        this.alarms = alarms;
     }
 
     public void addTo(Routes routes) {
@@ -57,8 +63,7 @@ public final class NodeResource {
                 .add(ProcessOperations.UPDATE_MEMBERS, this::updateMembers)
                 .add(
                         LocalOperations.LISTENERS,
-                        request -> HandlerResponse.ok(
-                                resources.context().listeners().openListeners()))
+                        request -> HandlerResponse.ok(listeners.get().openListeners()))
                 .add(LocalOperations.SUSPEND_LISTENERS, request -> setListenersSuspended(true))
                 .add(LocalOperations.RESUME_LISTENERS, request -> setListenersSuspended(false))
                 .add(PeerOperations.REPORT, this::report)
@@ -74,7 +79,7 @@ public final class NodeResource {
 
     /** Returns the state of this node's broker, or 503 while it is stopped. */
     private HandlerResponse brokerState(ControlRequest request) {
-        resources.context();
+        resources.store(); // responds with 503 while the broker is stopped
         return HandlerResponse.ok(state());
     }
 
@@ -174,7 +179,7 @@ public final class NodeResource {
     }
 
     private HandlerResponse setListenersSuspended(boolean isSuspended) {
-        return runAction(() -> Await.result(resources.context().listeners().setSuspended(isSuspended)));
+        return runAction(() -> Await.result(listeners.get().setSuspended(isSuspended)));
     }
 
     private HandlerResponse rename(ControlRequest request) {
@@ -212,15 +217,9 @@ public final class NodeResource {
     private HandlerResponse setMemoryLimit(ControlRequest request) {
         JsonNode body = request.json();
         if (body.path("fraction").isNumber()) {
-            resources
-                    .context()
-                    .thresholds()
-                    .setMemoryLimitFraction(body.path("fraction").doubleValue());
+            alarms.get().setMemoryLimitFraction(body.path("fraction").doubleValue());
         } else {
-            resources
-                    .context()
-                    .thresholds()
-                    .setMemoryLimitBytes(request.requiredField("bytes").asLong(0));
+            alarms.get().setMemoryLimitBytes(request.requiredField("bytes").asLong(0));
         }
         return HandlerResponse.noContent();
     }
@@ -229,15 +228,9 @@ public final class NodeResource {
     private HandlerResponse setDiskLimit(ControlRequest request) {
         JsonNode body = request.json();
         if (body.path("fraction").isNumber()) {
-            resources
-                    .context()
-                    .thresholds()
-                    .setDiskLimitFraction(body.path("fraction").doubleValue());
+            alarms.get().setDiskLimitFraction(body.path("fraction").doubleValue());
         } else {
-            resources
-                    .context()
-                    .thresholds()
-                    .setDiskLimitBytes(request.requiredField("bytes").asLong(0));
+            alarms.get().setDiskLimitBytes(request.requiredField("bytes").asLong(0));
         }
         return HandlerResponse.noContent();
     }
@@ -251,7 +244,7 @@ public final class NodeResource {
         }
         NodeName target = resources.cluster().otherLiveNodes().stream()
                 .filter(node -> node.value().equals(request.pathParam("node")))
-                .filter(resources.context().peerLinks()::isConnected)
+                .filter(resources.cluster().peerLinks()::isConnected)
                 .findFirst()
                 .orElseThrow(
                         () -> ControlApiException.unavailable("this node has no link to " + request.pathParam("node")));

@@ -8,6 +8,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -17,9 +18,10 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.broker.QueueResource;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.PlacementControl;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Adds and removes the members of a quorum queue. Responds with 409 if the queue's state does not allow the change. */
 public final class QuorumMemberResource {
@@ -27,9 +29,11 @@ public final class QuorumMemberResource {
     private static final int MAX_POLLS = 500;
 
     private final ResourceContext resources;
+    private final Supplier<PlacementControl> planner;
 
-    public QuorumMemberResource(ResourceContext resources) {
+    public QuorumMemberResource(ResourceContext resources, Supplier<PlacementControl> planner) {
         this.resources = resources;
+        this.planner = planner;
     }
 
     public void addTo(Routes routes) {
@@ -39,7 +43,7 @@ public final class QuorumMemberResource {
 
     private HandlerResponse change(ControlRequest request, boolean isAdded) {
         QueueName name = QueueResource.name(request);
-        ControlContext context = resources.requireWritable();
+        MetadataStore store = resources.requireWritable();
         resources.requireFeature(Feature.QUORUM_MEMBERS);
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
@@ -49,32 +53,32 @@ public final class QuorumMemberResource {
                 && queue.isLedBy(node)
                 && definition != null
                 && definition.type().replicatesByMajority()) {
-            handOver(context, forwarder.image(), queue);
+            handOver(store, forwarder.image(), queue);
         }
-        Outcome outcome = Await.result(
-                context.store().propose(new ClusterCommand.ChangeMember(queue.incarnation(), node, isAdded)));
+        Outcome outcome =
+                Await.result(store.propose(new ClusterCommand.ChangeMember(queue.incarnation(), node, isAdded)));
         if (outcome.isRefused()) {
             throw new ControlApiException(
                     409, "conflict", outcome.requireRefusal().reason());
         }
-        QueuePlacement updated = context.store().cluster().placement(queue.incarnation());
+        QueuePlacement updated = store.cluster().placement(queue.incarnation());
         return HandlerResponse.ok(
                 Map.of("size", updated == null ? 0 : updated.replicas().size()));
     }
 
     /** Moves the leader to the in-sync member that leads the fewest queues, if any, and awaits its takeover. */
-    private static void handOver(ControlContext context, ClusterImage image, QueuePlacement queue) {
+    private void handOver(MetadataStore store, ClusterImage image, QueuePlacement queue) {
         queue.inSync().stream()
                 .filter(node -> !queue.isLedBy(node) && !image.isDraining(node))
                 .min(Comparator.comparingInt(node -> image.load(node).leaders()))
-                .ifPresent(target -> Await.result(context.planner().moveLeader(queue.queue(), target)));
-        for (int i = 0; i < MAX_POLLS && isTakingOver(context, queue); i++) {
+                .ifPresent(target -> Await.result(planner.get().moveLeader(queue.queue(), target)));
+        for (int i = 0; i < MAX_POLLS && isTakingOver(store, queue); i++) {
             Await.sleepMillis(POLL_MILLIS);
         }
     }
 
-    private static boolean isTakingOver(ControlContext context, QueuePlacement queue) {
-        QueuePlacement current = context.store().cluster().placement(queue.incarnation());
+    private static boolean isTakingOver(MetadataStore store, QueuePlacement queue) {
+        QueuePlacement current = store.cluster().placement(queue.incarnation());
         return current != null && !current.isOpened();
     }
 }

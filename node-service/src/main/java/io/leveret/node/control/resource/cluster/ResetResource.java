@@ -7,13 +7,17 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.metrics.LocalStatistics;
+import java.util.function.Supplier;
 
 /** Routes that reset the message rates and metric history of nodes. */
 public final class ResetResource {
     private final ResourceContext resources;
+    private final Supplier<LocalStatistics> statistics;
 
-    public ResetResource(ResourceContext resources) {
+    public ResetResource(ResourceContext resources, Supplier<LocalStatistics> statistics) {
         this.resources = resources;
+        this.statistics = statistics;
     }
 
     public void addTo(Routes routes) {
@@ -39,7 +43,7 @@ public final class ResetResource {
     }
 
     private HandlerResponse resetLocal() {
-        resources.context().statistics().resetHistory();
+        statistics.get().resetHistory();
         return HandlerResponse.noContent();
     }
 }

@@ -49,7 +49,7 @@ public final class SafetyResource {
                     "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
         }
         // Require up-to-date metadata, since a node that lags or has lost the majority would give a stale result.
-        ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
+        ClusterImage image = Await.result(resources.requireWritable().clusterUpToDate());
         List<NodeName> nodes = Stream.concat(
                         splitNames(lost + stopped).map(name -> resolveMember(image, name)),
                         splitNames(zones).flatMap(zone -> zoneMembers(image, zone).stream()))
@@ -59,7 +59,7 @@ public final class SafetyResource {
                 stopped.isEmpty() ? DepartureForecast.Departure.LOSS : DepartureForecast.Departure.STOP;
         Connectivity connectivity = new ConnectivityReader(resources.cluster(), image).readAndProbe();
         return HandlerResponse.ok(new DepartureForecast(image, connectivity, departure, nodes)
-                .report(resources.context().voters().get()));
+                .report(resources.cluster().voters()));
     }
 
     private static Stream<String> splitNames(String list) {

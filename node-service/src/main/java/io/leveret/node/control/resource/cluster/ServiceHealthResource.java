@@ -13,10 +13,12 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.ConnectionUsage;
+import io.leveret.node.control.spi.ListenerControl;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +40,19 @@ public final class ServiceHealthResource {
             "clustering", "cli|distribution");
 
     private final ResourceContext resources;
+    private final Supplier<ConnectionUsage> connections;
+    private final Supplier<Integer> targetClusterSize;
+    private final Supplier<ListenerControl> listeners;
 
-    public ServiceHealthResource(ResourceContext resources) {
+    public ServiceHealthResource(
+            ResourceContext resources,
+            Supplier<ConnectionUsage> connections,
+            Supplier<Integer> targetClusterSize,
+            Supplier<ListenerControl> listeners) {
         this.resources = resources;
+        this.connections = connections;
+        this.targetClusterSize = targetClusterSize;
+        this.listeners = listeners;
     }
 
     public void addTo(Routes routes) {
@@ -69,15 +81,17 @@ public final class ServiceHealthResource {
     }
 
     private HandlerResponse checkConnectionLimit() {
-        return isReached(resources.requireInService().connectionLimit()) ? failure(LIMIT_REACHED) : ok();
+        resources.requireInService();
+        return isReached(connections.get()) ? failure(LIMIT_REACHED) : ok();
     }
 
-    private static boolean isReached(ControlContext.ConnectionLimit limit) {
+    private static boolean isReached(ConnectionUsage limit) {
         return limit.max() >= 0 && limit.open().getAsInt() >= limit.max();
     }
 
     private HandlerResponse checkReady() {
-        ControlContext.ConnectionLimit limit = resources.requireInService().connectionLimit();
+        resources.requireInService();
+        ConnectionUsage limit = connections.get();
         if (openProtocols().stream().noneMatch(protocol -> protocol.startsWith("amqp"))) {
             return failure("no active listeners for AMQP/AMQPS");
         }
@@ -94,9 +108,8 @@ public final class ServiceHealthResource {
 
     /** Members that are down count, so that a node can restart while another one is down. */
     private HandlerResponse checkClusterSize() {
-        ControlContext context = resources.requireWritable();
-        ClusterImage image = context.store().cluster();
-        int target = context.targetClusterSize();
+        ClusterImage image = resources.requireWritable().cluster();
+        int target = targetClusterSize.get();
         if (image.nodes().size() >= target) {
             return ok();
         }
@@ -111,9 +124,8 @@ public final class ServiceHealthResource {
             throw ControlApiException.badRequest("Invalid port");
         }
         int port = Integer.parseInt(request.pathParam("port"));
-        List<Integer> ports = resources.context().listeners().openListeners().stream()
-                .map(ListenerView::port)
-                .toList();
+        List<Integer> ports =
+                listeners.get().openListeners().stream().map(ListenerView::port).toList();
         return ports.contains(port)
                 ? HandlerResponse.ok(Map.of("status", "ok", "port", port))
                 : failed(Map.of("status", "failed", "reason", "No active listener", "missing", port, "ports", ports));
@@ -154,7 +166,7 @@ public final class ServiceHealthResource {
     }
 
     private List<String> openProtocols() {
-        return resources.context().listeners().openListeners().stream()
+        return listeners.get().openListeners().stream()
                 .map(ListenerView::protocol)
                 .toList();
     }

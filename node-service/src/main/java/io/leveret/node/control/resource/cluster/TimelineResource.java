@@ -8,16 +8,16 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.timeline.Timeline;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the timeline (audit and event log): as a list for the CLI, and in pages for replication to other servers. */
 public final class TimelineResource {
-    private final ResourceContext resources;
+    private final Supplier<Timeline> timeline;
 
-    public TimelineResource(ResourceContext resources) {
-        this.resources = resources;
+    public TimelineResource(Supplier<Timeline> timeline) {
+        this.timeline = timeline;
     }
 
     public void addTo(Routes routes) {
@@ -26,12 +26,8 @@ public final class TimelineResource {
                 .add(PeerOperations.PUSH_TIMELINE, this::importPage);
     }
 
-    private Timeline timeline() {
-        return resources.context().timeline();
-    }
-
     private HandlerResponse listNewest(ControlRequest request) {
-        return HandlerResponse.ok(timeline().list(request.query()).rows().stream()
+        return HandlerResponse.ok(timeline.get().list(request.query()).rows().stream()
                 .map(row -> TimelineView.of(
                         row,
                         parseJson(row.entry().result().before()),
@@ -44,11 +40,11 @@ public final class TimelineResource {
     }
 
     private HandlerResponse page(ControlRequest request) {
-        return HandlerResponse.ok(timeline().pageAfter(request.query().getOrDefault("after", "")));
+        return HandlerResponse.ok(timeline.get().pageAfter(request.query().getOrDefault("after", "")));
     }
 
     private HandlerResponse importPage(ControlRequest request) {
-        timeline().merge(request.json(TimelinePage.class));
+        timeline.get().merge(request.json(TimelinePage.class));
         return HandlerResponse.noContent();
     }
 }

@@ -21,21 +21,15 @@ import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.config.ClientListener;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.control.definitions.DefinitionSync;
-import io.leveret.node.control.migration.MigrationDefinitionSync;
-import io.leveret.node.control.spi.ControlContext;
+import io.leveret.node.control.spi.AlarmControl;
 import io.leveret.node.control.spi.ListenerCertificates;
+import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders;
-import io.leveret.node.log.NodeLog;
-import io.leveret.node.metrics.LocalStatistics;
-import io.leveret.node.metrics.NodeInfo;
-import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.metrics.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.DiskSpaceMonitor;
 import io.leveret.node.runtime.MemoryMonitor;
 import io.leveret.node.runtime.SerialExecutor;
-import io.leveret.node.server.coordination.LinkMonitor;
 import io.leveret.node.tls.CertificateExpiry;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
@@ -49,95 +43,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the control API to the broker's components. */
-final class ControlApiWiring {
-    private ControlApiWiring() {}
+/** Adapts the broker's components to the interfaces of the control API. */
+final class ControlAdapters {
+    private ControlAdapters() {}
 
-    /** Creates the context for the control API. The bridge manager also uses it to import definitions. */
-    static ControlContext connect(BrokerComponents components) {
-        ControlContext context = createContext(components.deps.config(), components.deps, components);
-        components.bridges.setDefinitionsImporter(new DefinitionSync(context));
-        components.bridges.migrationSync().setTask(new MigrationDefinitionSync(context)::sync);
-        return context;
-    }
-
-    private static ControlContext createContext(
-            NodeConfig config, BrokerComponents.Dependencies deps, BrokerComponents components) {
-        NodeInfo nodeInfo = new NodeInfo(
-                config.nodeName().value(),
-                deps.version(),
-                config.dataDirectory(),
-                List.of(NodeLog.location()),
-                config.stomp().plugins(),
-                (int) config.netTickTime().toSeconds(),
-                deps.clock().nanoTime(),
-                components.memoryMonitor::isHigh,
-                components.memoryMonitor::usedBytes,
-                components.memoryMonitor::limitBytes,
-                components.diskMonitor::isLow,
-                deps.diskStallDetector()::isStalled,
-                components.diskMonitor::freeBytes,
-                components.diskMonitor::limitBytes,
-                deps.replicas().budget()::bytes,
-                deps.journal()::statistics);
-        QueueChurn churn = new QueueChurn(config.nodeName(), components.vhosts::queueDeclareCount);
-        deps.store().addListener(churn);
-        LocalStatistics stats = new LocalStatistics(
-                nodeInfo,
-                components.clients.connections(),
-                components.queues,
-                churn,
-                deps.clock(),
-                () -> !deps.store().hasMajority(),
-                deps.store()::image);
-        return new ControlContext(
-                deps.store(),
-                deps.voters(),
-                startLinkMonitor(deps, components),
-                components.vhosts,
-                components.queues,
-                components.authenticator,
-                components.permissions,
-                stats,
-                new ReplicatedQueues(deps.replicas()),
-                new AlarmThresholds(components.memoryMonitor, components.diskMonitor),
-                components.clients.connections()::closeConnection,
-                components.planner,
-                components.moves,
-                components.bridges,
-                components.links,
-                components.pairManager,
-                config.shovels(),
-                config.bootstrap().vhostInitializer(),
-                new NodeListeners(config, components.clients.listeners()),
-                components.events,
-                components.timeline,
-                config.redactedVariables(),
-                () -> certificates(config),
-                deps.version(),
-                deps.randomness(),
-                components.pool,
-                deps.loops().next(),
-                connectionLimit(components),
-                config.discovery().targetClusterSize());
-    }
-
-    private static ControlContext.ConnectionLimit connectionLimit(BrokerComponents components) {
-        return new ControlContext.ConnectionLimit(
-                components.clients.connections()::size,
-                components.clients.limits().maxConnections());
-    }
-
-    private static LinkMonitor startLinkMonitor(BrokerComponents.Dependencies deps, BrokerComponents components) {
-        return LinkMonitor.start(
-                deps.store(),
-                deps.voters(),
-                deps.transport(),
-                components.queues::usesQueuesLedBy,
-                deps.loops().next());
-    }
-
-    private static List<ListenerCertificates> certificates(NodeConfig config) {
+    /** Reads each TLS listener's certificates. Throws {@link java.io.UncheckedIOException} if unreadable. */
+    static List<ListenerCertificates> certificates(NodeConfig config) {
         List<ListenerCertificates> certificates = new ArrayList<>();
         for (ClientListener listener : ClientListener.allOf(config)) {
             TlsFiles files = listener.files();
@@ -179,7 +90,7 @@ final class ControlApiWiring {
     }
 
     /** The node's configured listeners. The client listeners can be suspended. */
-    private record NodeListeners(NodeConfig config, ClientListeners clients) implements ControlContext.Listeners {
+    record NodeListeners(NodeConfig config, ClientListeners clients) implements ListenerControl {
         @Override
         public List<ListenerView> openListeners() {
             // If two listeners are configured with one address, the first has bound it.
@@ -211,7 +122,7 @@ final class ControlApiWiring {
     }
 
     /** Updates the thresholds of this node's alarms. */
-    private record AlarmThresholds(MemoryMonitor memory, DiskSpaceMonitor disk) implements ControlContext.Thresholds {
+    record AlarmThresholds(MemoryMonitor memory, DiskSpaceMonitor disk) implements AlarmControl {
         @Override
         public void setMemoryLimitFraction(double fraction) {
             memory.setFraction(fraction);
@@ -234,7 +145,7 @@ final class ControlApiWiring {
     }
 
     /** Exposes the queues that this node leads, backed by the local replicas. */
-    private record ReplicatedQueues(LocalReplicas replicas) implements LocalLeaders {
+    record ReplicatedQueues(LocalReplicas replicas) implements LocalLeaders {
         @Override
         public List<QueueFault> faults() {
             return replicas.failures().stream()

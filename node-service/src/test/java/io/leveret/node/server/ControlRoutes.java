@@ -1,4 +1,4 @@
-package io.leveret.node.control;
+package io.leveret.node.server;
 
 import io.leveret.model.api.Operation;
 import io.leveret.node.control.ports.PortCheck;
@@ -17,8 +17,11 @@ public final class ControlRoutes {
     }
 
     public static Set<Operation<?>> operations() {
-        return ControlApi.routes(
-                        new ResourceContext(null, null, null), new PortCheck(null, null, null), new SystemClock())
+        return new ControlApi(() -> null)
+                .routes(
+                        new ResourceContext(null, null, null, null, null, null),
+                        new PortCheck(null, null, null),
+                        new SystemClock())
                 .handlers()
                 .keySet();
     }
