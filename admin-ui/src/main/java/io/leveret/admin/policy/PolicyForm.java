@@ -2,9 +2,8 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
-import io.leveret.admin.web.form.KnownKeys;
 import io.leveret.admin.web.text.ErrorMessages;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
@@ -39,13 +38,13 @@ public record PolicyForm(
 
     public PolicyForm {
         String haMode = rows.stream()
-                .filter(row -> row.key().equals(PolicyKeys.HA_MODE))
+                .filter(row -> row.key().equals(PolicyKey.HA_MODE.key()))
                 .map(DefinitionRow::value)
                 .findFirst()
                 .orElse("");
         rows = rows.stream()
                 .map(row -> new DefinitionRow(
-                        row.key(), row.value(), KnownKeys.policyKeyType(row.key(), haMode), row.error()))
+                        row.key(), row.value(), DefinitionRow.Type.ofKey(PolicyKey.of(row.key()), haMode), row.error()))
                 .toList();
         faults = List.copyOf(faults);
     }
@@ -107,13 +106,13 @@ public record PolicyForm(
                         pair.substring(separator + 1).strip());
             }
         }
-        boolean isMirroringPreset = added.size() > 1 && added.containsKey(PolicyKeys.HA_MODE);
+        boolean isMirroringPreset = added.size() > 1 && added.containsKey(PolicyKey.HA_MODE.key());
         List<DefinitionRow> result = new ArrayList<>();
         for (DefinitionRow row : rows) {
             boolean isReplaced = added.containsKey(row.key())
                     || (isMirroringPreset
-                            && (row.key().equals(PolicyKeys.HA_PARAMS)
-                                    || row.key().equals(PolicyKeys.HA_SYNC_MODE)));
+                            && (row.key().equals(PolicyKey.HA_PARAMS.key())
+                                    || row.key().equals(PolicyKey.HA_SYNC_MODE.key())));
             if (!row.isEmpty() && !isReplaced) {
                 result.add(row);
             }

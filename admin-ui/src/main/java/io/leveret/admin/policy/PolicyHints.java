@@ -1,6 +1,6 @@
 package io.leveret.admin.policy;
 
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import java.util.List;
 
 /** The shortcut buttons below the policy form, which add keys to the definition. */
@@ -16,21 +16,19 @@ final class PolicyHints {
     private static final Group QUEUES = new Group(
             "Queues",
             List.of(
-                    key("Message TTL", PolicyKeys.MESSAGE_TTL),
-                    key("Expires", PolicyKeys.EXPIRES),
-                    key("Consumer timeout", PolicyKeys.CONSUMER_TIMEOUT),
-                    key("Diagnosis period", PolicyKeys.DIAGNOSIS_PERIOD),
-                    key("Max length", PolicyKeys.MAX_LENGTH),
-                    key("Max length bytes", PolicyKeys.MAX_LENGTH_BYTES),
-                    key("Overflow behaviour", PolicyKeys.OVERFLOW),
-                    key("Dead letter exchange", PolicyKeys.DEAD_LETTER_EXCHANGE),
-                    key("Dead letter routing key", PolicyKeys.DEAD_LETTER_ROUTING_KEY),
-                    new Hint("Dead letter at least once", PolicyKeys.DEAD_LETTER_STRATEGY + "=at-least-once"),
-                    new Hint("Reject when full", PolicyKeys.OVERFLOW + "=reject-publish"),
-                    new Hint(
-                            "Deduplicate for 10 minutes",
-                            PolicyKeys.MESSAGE_DEDUPLICATION + "=true; " + PolicyKeys.CACHE_TTL + "=600000"),
-                    new Hint("Lazy", PolicyKeys.QUEUE_MODE + "=lazy")));
+                    key("Message TTL", PolicyKey.MESSAGE_TTL),
+                    key("Expires", PolicyKey.EXPIRES),
+                    key("Consumer timeout", PolicyKey.CONSUMER_TIMEOUT),
+                    key("Diagnosis period", PolicyKey.DIAGNOSIS_PERIOD),
+                    key("Max length", PolicyKey.MAX_LENGTH),
+                    key("Max length bytes", PolicyKey.MAX_LENGTH_BYTES),
+                    key("Overflow behaviour", PolicyKey.OVERFLOW),
+                    key("Dead letter exchange", PolicyKey.DEAD_LETTER_EXCHANGE),
+                    key("Dead letter routing key", PolicyKey.DEAD_LETTER_ROUTING_KEY),
+                    new Hint("Dead letter at least once", PolicyKey.DEAD_LETTER_STRATEGY + "=at-least-once"),
+                    new Hint("Reject when full", PolicyKey.OVERFLOW + "=reject-publish"),
+                    new Hint("Deduplicate for 10 minutes", "x-message-deduplication=true; x-cache-ttl=600000"),
+                    new Hint("Lazy", PolicyKey.QUEUE_MODE + "=lazy")));
 
     private static final List<Group> POLICY_GROUPS = List.of(
             new Group(
@@ -43,38 +41,36 @@ final class PolicyHints {
             new Group(
                     "Mirroring",
                     List.of(
-                            key("HA mode", PolicyKeys.HA_MODE),
-                            key("HA params", PolicyKeys.HA_PARAMS),
-                            key("HA sync mode", PolicyKeys.HA_SYNC_MODE),
-                            key("HA sync batch size", PolicyKeys.HA_SYNC_BATCH_SIZE),
-                            key("HA promote on shutdown", PolicyKeys.HA_PROMOTE_ON_SHUTDOWN),
-                            key("HA promote on failure", PolicyKeys.HA_PROMOTE_ON_FAILURE),
-                            key("HA minimum in sync", PolicyKeys.HA_MIN_IN_SYNC),
-                            key("HA replace lost", PolicyKeys.HA_REPLACE_LOST),
-                            new Hint("Keep unacked in a failover", PolicyKeys.HA_KEEP_UNACKED + "=true"),
-                            key("Leader locator", PolicyKeys.QUEUE_MASTER_LOCATOR))),
+                            key("HA mode", PolicyKey.HA_MODE),
+                            key("HA params", PolicyKey.HA_PARAMS),
+                            key("HA sync mode", PolicyKey.HA_SYNC_MODE),
+                            key("HA sync batch size", PolicyKey.HA_SYNC_BATCH_SIZE),
+                            key("HA promote on shutdown", PolicyKey.HA_PROMOTE_ON_SHUTDOWN),
+                            key("HA promote on failure", PolicyKey.HA_PROMOTE_ON_FAILURE),
+                            key("HA minimum in sync", PolicyKey.HA_MIN_IN_SYNC),
+                            key("HA replace lost", PolicyKey.HA_REPLACE_LOST),
+                            new Hint("Keep unacked in a failover", PolicyKey.HA_KEEP_UNACKED + "=true"),
+                            key("Leader locator", PolicyKey.QUEUE_MASTER_LOCATOR))),
             QUEUES,
             new Group(
                     "Retries",
                     List.of(
                             new Hint(
                                     "Retry 5 times with backoff",
-                                    PolicyKeys.DELAYED_RETRY_TYPE + "=all; " + PolicyKeys.DELAYED_RETRY_MIN + "=1000; "
-                                            + PolicyKeys.DELAYED_RETRY_MAX + "=60000; "
-                                            + PolicyKeys.DELAYED_RETRY_MULTIPLIER + "=2; "
-                                            + PolicyKeys.DELIVERY_LIMIT + "=5"),
-                            key("Retry type", PolicyKeys.DELAYED_RETRY_TYPE),
-                            key("Retry min delay", PolicyKeys.DELAYED_RETRY_MIN),
-                            key("Retry max delay", PolicyKeys.DELAYED_RETRY_MAX),
-                            key("Retry multiplier", PolicyKeys.DELAYED_RETRY_MULTIPLIER),
-                            key("Delivery limit", PolicyKeys.DELIVERY_LIMIT))),
-            new Group("Exchanges", List.of(key("Alternate exchange", PolicyKeys.ALTERNATE_EXCHANGE))));
+                                    "delayed-retry-type=all; delayed-retry-min=1000; delayed-retry-max=60000; "
+                                            + "delayed-retry-multiplier=2; delivery-limit=5"),
+                            key("Retry type", PolicyKey.DELAYED_RETRY_TYPE),
+                            key("Retry min delay", PolicyKey.DELAYED_RETRY_MIN),
+                            key("Retry max delay", PolicyKey.DELAYED_RETRY_MAX),
+                            key("Retry multiplier", PolicyKey.DELAYED_RETRY_MULTIPLIER),
+                            key("Delivery limit", PolicyKey.DELIVERY_LIMIT))),
+            new Group("Exchanges", List.of(key("Alternate exchange", PolicyKey.ALTERNATE_EXCHANGE))));
 
     private static final List<Group> OPERATOR_GROUPS = List.of(new Group(
             "Queues",
             POLICY_GROUPS.stream()
                     .flatMap(group -> group.hints().stream())
-                    .filter(hint -> PolicyKeys.OPERATOR.contains(hint.adds().replace("=", "")))
+                    .filter(PolicyHints::addsOperatorKey)
                     .toList()));
 
     static List<Group> groups(boolean isOperator) {
@@ -91,7 +87,12 @@ final class PolicyHints {
                 .toList();
     }
 
-    private static Hint key(String text, String key) {
+    private static boolean addsOperatorKey(Hint hint) {
+        PolicyKey key = PolicyKey.of(hint.adds().replace("=", ""));
+        return key != null && key.has(PolicyKey.Trait.OPERATOR);
+    }
+
+    private static Hint key(String text, PolicyKey key) {
         return new Hint(text, key + "=");
     }
 }

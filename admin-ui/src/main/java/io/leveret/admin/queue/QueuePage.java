@@ -34,7 +34,7 @@ import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.definition.DelayedRetry;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.MessagePage;
@@ -241,7 +241,7 @@ class QueuePage {
             return;
         }
         List<String> consequences = new ArrayList<>(List.of("This counts as a failed delivery of each message."));
-        if (PolicyPrecedence.value(PolicyKeys.DELIVERY_LIMIT, queue.arguments(), policy) instanceof Number limit
+        if (PolicyPrecedence.value(PolicyKey.DELIVERY_LIMIT.key(), queue.arguments(), policy) instanceof Number limit
                 && limit.longValue() >= 0) {
             consequences.add("A message that is returned more than " + Formats.count(limit.longValue(), "time")
                     + " is dead-lettered. Without a dead-letter exchange it is lost.");

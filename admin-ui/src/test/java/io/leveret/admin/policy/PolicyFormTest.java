@@ -3,9 +3,8 @@ package io.leveret.admin.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.web.form.DefinitionRow;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
-import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,9 +41,10 @@ class PolicyFormTest {
     }
 
     @Test
-    void everyKeyThatTakesANumberIsReadAsOneAndNoOtherIs() throws Exception {
-        for (Field constant : PolicyKeys.class.getFields()) {
-            if (constant.get(null) instanceof String key && !key.equals("ha-mode")) {
+    void everyKeyThatTakesANumberIsReadAsOneAndNoOtherIs() {
+        for (PolicyKey constant : PolicyKey.values()) {
+            String key = constant.key();
+            if (!key.equals("ha-mode")) {
                 for (Object value : List.of(2L, "2")) {
                     Map<String, Object> definition = new HashMap<>(Map.of("ha-mode", "exactly", "ha-params", 2L));
                     definition.put(key, value);

@@ -2,7 +2,7 @@ package io.leveret.node.crosscluster;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
-import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -102,8 +102,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     public boolean isDeadLettering(String name) {
         QueueDefinition queue = localImage().queue(new QueueName(local.name(), name));
         return queue != null
-                && (queue.arguments().containsKey("x-dead-letter-exchange")
-                        || policies.forQueue(localImage(), queue).stringValue("dead-letter-exchange") != null);
+                && (queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
+                        || policies.forQueue(localImage(), queue).stringValue(PolicyKey.DEAD_LETTER_EXCHANGE.key())
+                                != null);
     }
 
     @Override
@@ -182,9 +183,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         if (!flags.isEnabled(Feature.QUEUE_PAUSE)) {
             additions.removeIf(DefinitionChange.PauseQueue.class::isInstance);
         }
-        if (!flags.isEnabled(Feature.DELAYED_RETRY)) {
-            additions.removeIf(DefinitionFollower::isRetryPolicy);
-        }
+        additions.removeIf(change -> !policyFeatures(change).stream().allMatch(flags::isEnabled));
         VhostSettings active = desired.image().vhostSettings(local.name());
         VhostSettings compatible = active.withFederationName(
                         flags.isEnabled(Feature.STANDBY_VERIFY) ? active.federationName() : null)
@@ -197,10 +196,11 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return additions;
     }
 
-    private static boolean isRetryPolicy(DefinitionChange change) {
-        return (change instanceof DefinitionChange.PutPolicy put && DelayedRetry.needsFeatureFlag(put.policy()))
-                || (change instanceof DefinitionChange.PutOperatorPolicy operatorPut
-                        && DelayedRetry.needsFeatureFlag(operatorPut.policy()));
+    private static List<Feature> policyFeatures(DefinitionChange change) {
+        if (change instanceof DefinitionChange.PutOperatorPolicy put) {
+            return Feature.requiredBy(put.policy());
+        }
+        return change instanceof DefinitionChange.PutPolicy put ? Feature.requiredBy(put.policy()) : List.of();
     }
 
     @Override

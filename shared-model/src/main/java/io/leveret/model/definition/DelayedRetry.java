@@ -25,7 +25,7 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
     /** The value of {@code delayed-retry-type} that delays nothing. */
     public static final String DISABLED = "disabled";
 
-    private static final List<String> TYPES = List.of(DISABLED, "all", "failed", "returned");
+    static final List<PolicyKey> KEYS = PolicyKey.matching(key -> key.key().startsWith("delayed-retry-"));
 
     /** Selects the requeues that are delayed. All of them are counted. */
     public enum Type {
@@ -38,19 +38,19 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
 
     /** Returns the settings of a queue with these arguments and merged policies, or null if it delays nothing. */
     public static @Nullable DelayedRetry of(Map<String, Object> arguments, Map<String, Object> policy) {
-        if (!(value(PolicyKeys.DELAYED_RETRY_TYPE, arguments, policy) instanceof String type)
+        if (!(value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy) instanceof String type)
                 || type.equals(DISABLED)
-                || !(value(PolicyKeys.DELAYED_RETRY_MIN, arguments, policy) instanceof Number min)) {
+                || !(value(PolicyKey.DELAYED_RETRY_MIN, arguments, policy) instanceof Number min)) {
             return null;
         }
-        double multiplier = value(PolicyKeys.DELAYED_RETRY_MULTIPLIER, arguments, policy) instanceof Number factor
+        double multiplier = value(PolicyKey.DELAYED_RETRY_MULTIPLIER, arguments, policy) instanceof Number factor
                 ? factor.doubleValue()
                 : LINEAR;
         long defaultMax = multiplier == LINEAR ? min.longValue() : MAX_DELAY_MILLIS;
         return new DelayedRetry(
                 Type.valueOf(type.toUpperCase(Locale.ROOT)),
                 min.longValue(),
-                value(PolicyKeys.DELAYED_RETRY_MAX, arguments, policy) instanceof Number max
+                value(PolicyKey.DELAYED_RETRY_MAX, arguments, policy) instanceof Number max
                         ? max.longValue()
                         : defaultMax,
                 multiplier);
@@ -58,21 +58,20 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
 
     /** Whether the queue has a retry type, even {@link #DISABLED}. A classic queue then obeys a delivery limit. */
     public static boolean isTypeSet(Map<String, Object> arguments, Map<String, Object> policy) {
-        return value(PolicyKeys.DELAYED_RETRY_TYPE, arguments, policy) != null;
+        return value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy) != null;
     }
 
     /** Whether a policy has a retry type, which earlier releases neither obey nor consider when they match it. */
     public static boolean needsFeatureFlag(PolicyDefinition policy) {
-        return policy.definition().containsKey(PolicyKeys.DELAYED_RETRY_TYPE);
+        return policy.definition().containsKey(PolicyKey.DELAYED_RETRY_TYPE.key());
     }
 
-    private static @Nullable Object value(String key, Map<String, Object> arguments, Map<String, Object> policy) {
-        String name = PolicyPrecedence.ARGUMENT_PREFIX + key;
-        Object argument = parse(arguments.get(name));
-        Object value = argument != null && isValid(key, argument)
-                ? PolicyPrecedence.value(key, Map.of(name, argument), policy)
-                : policy.get(key);
-        return value != null && isValid(key, value) ? value : null;
+    private static @Nullable Object value(PolicyKey key, Map<String, Object> arguments, Map<String, Object> policy) {
+        Object argument = parse(arguments.get(key.argument()));
+        Object value = argument != null && key.type().accepts(argument)
+                ? PolicyPrecedence.value(key.key(), Map.of(key.argument(), argument), policy)
+                : policy.get(key.key());
+        return key.type().accepts(value) ? value : null;
     }
 
     /** Converts a number that was given as a string, as annotations and STOMP headers do. */
@@ -85,46 +84,28 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
         return argument;
     }
 
-    /** Whether the value is valid for one of the {@link PolicyKeys#DELAYED_RETRY} keys. */
-    static boolean isValid(String key, @Nullable Object value) {
-        if (key.equals(PolicyKeys.DELAYED_RETRY_TYPE)) {
-            return value instanceof String type && TYPES.contains(type);
-        }
-        double number = value instanceof Number given ? given.doubleValue() : 0;
-        return key.equals(PolicyKeys.DELAYED_RETRY_MULTIPLIER)
-                ? number >= 1 && number <= MAX_MULTIPLIER
-                : number >= 1 && number <= MAX_DELAY_MILLIS && number == Math.rint(number);
-    }
-
-    /** Describes the valid values of a key. */
-    static String expectation(String key) {
-        return switch (key) {
-            case PolicyKeys.DELAYED_RETRY_TYPE -> "one of " + String.join(", ", TYPES);
-            case PolicyKeys.DELAYED_RETRY_MULTIPLIER -> "a number from 1 to " + MAX_MULTIPLIER;
-            default -> "a whole number of milliseconds from 1 to " + MAX_DELAY_MILLIS;
-        };
-    }
-
     /** Returns a warning for each retry setting of a queue that is invalid or incomplete. They quote no values. */
     public static List<String> warnings(Map<String, Object> arguments, Map<String, Object> policy) {
         List<String> warnings = new ArrayList<>();
-        Object type = value(PolicyKeys.DELAYED_RETRY_TYPE, arguments, policy);
-        for (String key : PolicyKeys.DELAYED_RETRY) {
-            String name = PolicyPrecedence.ARGUMENT_PREFIX + key;
-            if (arguments.containsKey(name) && !isValid(key, parse(arguments.get(name)))) {
-                warnings.add(IneffectiveSettings.warning(name, "it is not " + expectation(key)));
+        Object type = value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy);
+        for (PolicyKey key : KEYS) {
+            String name = key.argument();
+            if (arguments.containsKey(name) && !key.type().accepts(parse(arguments.get(name)))) {
+                warnings.add(IneffectiveSettings.warning(
+                        name, "it is not " + key.type().describe()));
             } else if (arguments.containsKey(name) && type == null) {
-                warnings.add(IneffectiveSettings.warning(name, "the queue has no " + PolicyKeys.DELAYED_RETRY_TYPE));
+                warnings.add(IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.DELAYED_RETRY_TYPE));
             }
         }
         DelayedRetry retry = of(arguments, policy);
         if (retry == null && type != null && !type.equals(DISABLED)) {
-            String prefix = policy.containsKey(PolicyKeys.DELAYED_RETRY_TYPE) ? "" : PolicyPrecedence.ARGUMENT_PREFIX;
+            String prefix =
+                    policy.containsKey(PolicyKey.DELAYED_RETRY_TYPE.key()) ? "" : PolicyPrecedence.ARGUMENT_PREFIX;
             warnings.add(IneffectiveSettings.warning(
-                    prefix + PolicyKeys.DELAYED_RETRY_TYPE, "the queue has no " + PolicyKeys.DELAYED_RETRY_MIN));
+                    prefix + PolicyKey.DELAYED_RETRY_TYPE, "the queue has no " + PolicyKey.DELAYED_RETRY_MIN));
         } else if (retry != null && retry.maxMillis < retry.minMillis) {
             warnings.add(IneffectiveSettings.warning(
-                    PolicyKeys.DELAYED_RETRY_MIN, PolicyKeys.DELAYED_RETRY_MAX + " is lower"));
+                    PolicyKey.DELAYED_RETRY_MIN.key(), PolicyKey.DELAYED_RETRY_MAX + " is lower"));
         }
         return warnings;
     }

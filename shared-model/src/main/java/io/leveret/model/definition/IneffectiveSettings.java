@@ -17,24 +17,14 @@ public final class IneffectiveSettings {
     public static final String NO_STREAMS = "Leveret does not support streams";
 
     private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
-    private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
     private static final String NO_RETRY_TYPE =
             "there is no delayed-retry-type, unless a queue has one from an argument or another policy";
     private static final String NO_INTERNAL_SHOVELS = "Leveret does not protect shovels from deletion";
 
-    /** The reasons by policy key or shovel key. An argument has the same name, prefixed with "x-". */
+    /** The reasons for settings that are not a {@link PolicyKey}. An argument is listed without its "x-". */
     private static final Map<String, String> KEYS = Map.ofEntries(
             entry("ha-policy", MIRRORING_NEEDS_POLICY),
             entry("ha-policy-params", MIRRORING_NEEDS_POLICY),
-            entry(PolicyKeys.QUEUE_VERSION, "Leveret has one storage format"),
-            entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, MEMORY_MANAGED_BY_NODE),
-            entry(PolicyKeys.MAX_IN_MEMORY_BYTES, MEMORY_MANAGED_BY_NODE),
-            entry(PolicyKeys.TARGET_GROUP_SIZE, "x-quorum-initial-group-size sets the number of copies"),
-            entry(PolicyKeys.MAX_AGE, NO_STREAMS),
-            entry(PolicyKeys.INITIAL_CLUSTER_SIZE, NO_STREAMS),
-            entry(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, NO_STREAMS),
-            entry(PolicyKeys.STREAM_FILTER_SIZE_BYTES, NO_STREAMS),
-            entry(PolicyKeys.CONSUMER_DISCONNECTED_TIMEOUT, "a consumer's messages are requeued when its node is down"),
             entry("cache-persistence", "deduplication keys are as durable as their messages"),
             entry("internal", NO_INTERNAL_SHOVELS),
             entry("internal_owner", NO_INTERNAL_SHOVELS));
@@ -47,10 +37,10 @@ public final class IneffectiveSettings {
 
     /** Returns a warning for each of these policy keys or shovel keys that has no effect. */
     public static List<String> checkKeys(Collection<?> keys) {
-        boolean hasRetryType = keys.contains(PolicyKeys.DELAYED_RETRY_TYPE);
+        boolean hasRetryType = keys.contains(PolicyKey.DELAYED_RETRY_TYPE.key());
         return keys.stream()
                 .map(String::valueOf)
-                .flatMap(key -> PolicyKeys.DELAYED_RETRY.contains(key) && !hasRetryType
+                .flatMap(key -> key.startsWith("delayed-retry-") && PolicyKey.of(key) != null && !hasRetryType
                         ? Stream.of(warning(key, NO_RETRY_TYPE))
                         : check(key, key).stream())
                 .toList();
@@ -71,7 +61,9 @@ public final class IneffectiveSettings {
     }
 
     private static Optional<String> check(String subject, String key) {
-        return Optional.ofNullable(KEYS.get(key)).map(reason -> warning(subject, reason));
+        PolicyKey known = PolicyKey.of(key);
+        return Optional.ofNullable(known == null ? KEYS.get(key) : known.ignoredReason())
+                .map(reason -> warning(subject, reason));
     }
 
     /** Formats the warning for a setting that has no effect. */

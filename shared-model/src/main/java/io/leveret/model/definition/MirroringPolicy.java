@@ -32,13 +32,13 @@ public record MirroringPolicy(
 
     /** Parses the merged policy keys. Returns null if they have no valid {@code ha-mode} and parameters. */
     public static @Nullable MirroringPolicy of(Map<String, Object> keys) {
-        HaMode mode = keys.get(PolicyKeys.HA_MODE) instanceof String modeName
+        HaMode mode = keys.get(PolicyKey.HA_MODE.key()) instanceof String modeName
                 ? HaMode.of(modeName).orElse(null)
                 : null;
         if (mode == null) {
             return null;
         }
-        Object params = keys.get(PolicyKeys.HA_PARAMS);
+        Object params = keys.get(PolicyKey.HA_PARAMS.key());
         int count = mode == HaMode.EXACTLY ? toInt(params, 0) : 0;
         List<NodeName> nodes = mode == HaMode.NODES && params instanceof List<?> list
                 ? list.stream()
@@ -57,12 +57,12 @@ public record MirroringPolicy(
                 mode,
                 count,
                 nodes,
-                "automatic".equals(keys.get(PolicyKeys.HA_SYNC_MODE)),
-                toInt(keys.get(PolicyKeys.HA_SYNC_BATCH_SIZE), 0),
-                "always".equals(keys.get(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN)),
-                !"when-synced".equals(keys.get(PolicyKeys.HA_PROMOTE_ON_FAILURE)),
-                toInt(keys.get(PolicyKeys.HA_MIN_IN_SYNC), 1),
-                !Boolean.FALSE.equals(keys.get(PolicyKeys.HA_REPLACE_LOST)));
+                "automatic".equals(keys.get(PolicyKey.HA_SYNC_MODE.key())),
+                toInt(keys.get(PolicyKey.HA_SYNC_BATCH_SIZE.key()), 0),
+                "always".equals(keys.get(PolicyKey.HA_PROMOTE_ON_SHUTDOWN.key())),
+                !"when-synced".equals(keys.get(PolicyKey.HA_PROMOTE_ON_FAILURE.key())),
+                toInt(keys.get(PolicyKey.HA_MIN_IN_SYNC.key()), 1),
+                !Boolean.FALSE.equals(keys.get(PolicyKey.HA_REPLACE_LOST.key())));
     }
 
     private static int toInt(@Nullable Object value, int defaultValue) {
@@ -76,7 +76,7 @@ public record MirroringPolicy(
      * {@code x-quorum-initial-group-size} is set. A publish requires a majority of the replicas to be in sync.
      */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
-        int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
+        int count = arguments.get(PolicyKey.QUORUM_INITIAL_GROUP_SIZE.argument()) instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
                 : DEFAULT_QUORUM_REPLICAS;
         return ofQuorumQueue(count, Majority.of(count));

@@ -31,22 +31,14 @@ public final class PolicyPrecedence {
 
     /** Returns the rule for a conflict between a policy and an operator policy. */
     public static Rule ofOperatorPolicy(String key) {
-        if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
-            return Rule.MORE_REPLICAS;
-        }
-        return switch (key) {
-            case PolicyKeys.DELAYED_RETRY_MIN -> Rule.HIGHER;
-            case PolicyKeys.DELAYED_RETRY_MAX, PolicyKeys.DELAYED_RETRY_MULTIPLIER -> Rule.LOWER;
-            default -> PolicyKeys.LIMITS.contains(key) ? Rule.LOWER : Rule.OPERATOR_POLICY;
-        };
+        PolicyKey known = PolicyKey.of(key);
+        return known == null ? Rule.OPERATOR_POLICY : known.operatorRule();
     }
 
     /** Returns the rule for a conflict between a queue argument and the merged policies. */
     public static Rule ofArgument(String key) {
-        if (PolicyKeys.DELAYED_RETRY.contains(key)) {
-            return key.equals(PolicyKeys.DELAYED_RETRY_TYPE) ? Rule.POLICY : Rule.LOWER;
-        }
-        return PolicyKeys.LIMITS.contains(key) || key.equals(PolicyKeys.CONSUMER_TIMEOUT) ? Rule.LOWER : Rule.ARGUMENT;
+        PolicyKey known = PolicyKey.of(key);
+        return known == null ? Rule.ARGUMENT : known.argumentRule();
     }
 
     /** Merges the definitions of a policy and an operator policy. The result is sorted by key. */
@@ -58,8 +50,8 @@ public final class PolicyPrecedence {
                 merged.put(key, operatorValue);
             }
         });
-        if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
-            merged.remove(PolicyKeys.HA_PARAMS); // these ha-params belong to the overridden ha-mode
+        if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKey.HA_MODE.key()))) {
+            merged.remove(PolicyKey.HA_PARAMS.key()); // these ha-params belong to the overridden ha-mode
         }
         return Collections.unmodifiableMap(merged);
     }
@@ -69,7 +61,7 @@ public final class PolicyPrecedence {
             case LOWER -> isAtMost(key, policyValue, operatorValue);
             case HIGHER -> isAtMost(key, operatorValue, policyValue);
             case MORE_REPLICAS ->
-                key.equals(PolicyKeys.HA_MODE)
+                key.equals(PolicyKey.HA_MODE.key())
                         ? rank(policyValue) >= rank(operatorValue)
                         : hasLargerParams(policyValue, operatorValue);
             case OPERATOR_POLICY, ARGUMENT, POLICY -> false;
@@ -81,25 +73,20 @@ public final class PolicyPrecedence {
         if (!(first instanceof Number a && second instanceof Number b)) {
             return false;
         }
-        return key.equals(PolicyKeys.DELAYED_RETRY_MULTIPLIER)
-                ? a.doubleValue() <= b.doubleValue()
-                : limit(key, a) <= limit(key, b);
+        PolicyKey known = PolicyKey.of(key);
+        boolean isFractional = known != null && known.type().kind() == PolicyValueType.Kind.NUMBER;
+        return isFractional ? a.doubleValue() <= b.doubleValue() : limit(key, a) <= limit(key, b);
     }
 
     /** Converts the value of a limit to a number that is {@link Long#MAX_VALUE} if there is no limit. */
     public static long limit(String key, Number value) {
         boolean isUnlimited =
-                key.equals(PolicyKeys.DELIVERY_LIMIT) && value.longValue() == PolicyKeys.NO_DELIVERY_LIMIT;
+                key.equals(PolicyKey.DELIVERY_LIMIT.key()) && value.longValue() == PolicyKey.NO_DELIVERY_LIMIT;
         return isUnlimited ? Long.MAX_VALUE : value.longValue();
     }
 
     private static int rank(Object mode) {
-        return switch (String.valueOf(mode)) {
-            case "all" -> 3;
-            case "exactly" -> 2;
-            case "nodes" -> 1;
-            default -> 0;
-        };
+        return List.of("nodes", "exactly", "all").indexOf(String.valueOf(mode));
     }
 
     /** Returns whether the policy's ha-params beat the operator policy's. A replica count beats a list of nodes. */

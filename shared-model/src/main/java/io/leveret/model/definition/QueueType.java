@@ -12,32 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets are immutable, and the predicates stateless
 public enum QueueType {
-    CLASSIC(
-            "classic",
-            Set.of(
-                    "x-delivery-limit",
-                    "x-initial-cluster-size",
-                    "x-max-age",
-                    "x-max-in-memory-bytes",
-                    "x-max-in-memory-length",
-                    "x-queue-leader-locator",
-                    "x-quorum-initial-group-size",
-                    "x-stream-max-segment-size-bytes"),
-            ApplyTo::coversClassicQueues,
-            PolicyKeys.NOT_FOR_CLASSIC_QUEUES),
+    CLASSIC("classic", ApplyTo::coversClassicQueues),
 
     QUORUM(
             "quorum",
-            Set.of(
-                    "x-initial-cluster-size",
-                    "x-max-age",
-                    "x-max-priority",
-                    "x-queue-master-locator",
-                    "x-queue-mode",
-                    "x-queue-version",
-                    "x-stream-max-segment-size-bytes"),
             ApplyTo::coversQuorumQueues,
-            Set.of(),
             Rule.REPLICATES_BY_MAJORITY,
             Rule.COUNTS_DELIVERIES,
             Rule.KEEPS_UNACKED),
@@ -45,16 +24,14 @@ public enum QueueType {
     /** The internal queue of a delayed-message exchange. It is stored and listed as a quorum queue. */
     DELAY(
             QUORUM.keyword,
-            QUORUM.inapplicableArguments,
             QUORUM.policyScope,
-            QUORUM.inapplicablePolicyKeys,
             Rule.REPLICATES_BY_MAJORITY,
             Rule.COUNTS_DELIVERIES,
             Rule.HOLDS_UNTIL_DUE,
             Rule.IGNORES_POLICIES),
 
     /** Recognised in declarations and imports, but unsupported: no queue has this type. */
-    STREAM("stream", Set.of(), applyTo -> false, Set.of());
+    STREAM("stream", applyTo -> false);
 
     /** The queue argument that selects the type. */
     public static final String ARGUMENT = "x-queue-type";
@@ -74,21 +51,12 @@ public enum QueueType {
     }
 
     private final String keyword;
-    private final Set<String> inapplicableArguments;
     private final Predicate<ApplyTo> policyScope;
-    private final Set<String> inapplicablePolicyKeys;
     private final Set<Rule> rules;
 
-    QueueType(
-            String keyword,
-            Set<String> inapplicableArguments,
-            Predicate<ApplyTo> policyScope,
-            Set<String> inapplicablePolicyKeys,
-            Rule... rules) {
+    QueueType(String keyword, Predicate<ApplyTo> policyScope, Rule... rules) {
         this.keyword = keyword;
-        this.inapplicableArguments = inapplicableArguments;
         this.policyScope = policyScope;
-        this.inapplicablePolicyKeys = inapplicablePolicyKeys;
         this.rules = Set.of(rules);
     }
 
@@ -123,12 +91,26 @@ public enum QueueType {
 
     /** Returns the queue arguments that RabbitMQ 3.13 refuses for this queue type. */
     public Set<String> inapplicableArguments() {
-        return inapplicableArguments;
+        return Set.copyOf(PolicyKey.matching(this::refusesArgument).stream()
+                .map(PolicyKey::argument)
+                .toList());
     }
 
     /** Returns the keys that prevent a policy from matching queues of this type. */
     public Set<String> inapplicablePolicyKeys() {
-        return inapplicablePolicyKeys;
+        return PolicyKey.names(this::skipsPolicyWith);
+    }
+
+    private boolean refusesArgument(@Nullable PolicyKey key) {
+        return this != STREAM && key != null && key.hasArgument() && !isCoveredBy(key.appliesTo());
+    }
+
+    /** Only classic queues skip a policy with another type's key. */
+    private boolean skipsPolicyWith(@Nullable PolicyKey key) {
+        return this == CLASSIC
+                && key != null
+                && !key.has(PolicyKey.Trait.ARGUMENT_ONLY)
+                && (key.appliesTo() == ApplyTo.QUORUM_QUEUES || key.appliesTo() == ApplyTo.STREAMS);
     }
 
     public boolean isCoveredBy(ApplyTo applyTo) {
@@ -143,20 +125,20 @@ public enum QueueType {
 
     /** Returns the keys of a policy's definition that prevent it from matching queues of this type. */
     public List<String> inapplicableKeysOf(Map<String, ? extends @Nullable Object> definition) {
-        return filterInapplicable(definition.keySet(), inapplicablePolicyKeys, "");
+        return filterInapplicable(definition.keySet(), name -> skipsPolicyWith(PolicyKey.of(name)), "");
     }
 
     /** Returns those of a queue's arguments that this type does not support. */
     public List<String> inapplicableArgumentsOf(Map<String, ? extends @Nullable Object> arguments) {
-        return filterInapplicable(arguments.keySet(), inapplicableArguments, "x-");
+        return filterInapplicable(arguments.keySet(), name -> refusesArgument(PolicyKey.ofArgument(name)), "x-");
     }
 
     /** A delivery limit applies to every type if it comes with a retry type. */
-    private static List<String> filterInapplicable(Set<String> names, Set<String> inapplicable, String prefix) {
+    private static List<String> filterInapplicable(Set<String> names, Predicate<String> inapplicable, String prefix) {
         return names.stream()
-                .filter(inapplicable::contains)
-                .filter(name -> !name.equals(prefix + PolicyKeys.DELIVERY_LIMIT)
-                        || !names.contains(prefix + PolicyKeys.DELAYED_RETRY_TYPE))
+                .filter(inapplicable)
+                .filter(name -> !name.equals(prefix + PolicyKey.DELIVERY_LIMIT)
+                        || !names.contains(prefix + PolicyKey.DELAYED_RETRY_TYPE))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.admin.web.form;
 
+import io.leveret.model.definition.PolicyKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,9 +23,10 @@ public record ArgumentEditor(List<Group> groups) {
 
     /** A button that adds a row, and the help text to display below that row. */
     public record Hint(String text, DefinitionRow row, String help) {
-        /** Creates a button that adds a numeric argument with an empty value. */
-        public static Hint number(String text, String key, String help) {
-            return new Hint(text, DefinitionRow.of(key, "", DefinitionRow.Type.NUMBER), help);
+        /** Creates a button that adds the queue argument of a key. */
+        public static Hint of(String text, PolicyKey key, String value) {
+            DefinitionRow row = DefinitionRow.of(key.argument(), value, DefinitionRow.Type.ofKey(key, ""));
+            return new Hint(text, row, key.description());
         }
 
         /** Creates a button that adds an argument with a preset value, whose type is inferred. */
@@ -42,7 +44,7 @@ public record ArgumentEditor(List<Group> groups) {
             rows.add(DefinitionRow.of(
                     key,
                     form.value("value" + i),
-                    type == DefinitionRow.Type.STRING ? KnownKeys.argumentType(key) : type));
+                    type == DefinitionRow.Type.STRING ? DefinitionRow.Type.ofArgument(key) : type));
         }
         while (rows.size() > 1
                 && rows.get(rows.size() - 1).isEmpty()

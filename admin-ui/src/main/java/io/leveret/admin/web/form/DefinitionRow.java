@@ -1,6 +1,8 @@
 package io.leveret.admin.web.form;
 
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.PolicyValueType;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.List;
@@ -34,6 +36,23 @@ public record DefinitionRow(String key, String value, Type type, String error) {
                 }
             }
             return STRING;
+        }
+
+        /** Returns the type of a key's value, or String for an unknown key. That of ha-params depends on ha-mode. */
+        public static Type ofKey(@Nullable PolicyKey key, String haMode) {
+            return switch (key == null
+                    ? PolicyValueType.Kind.STRING
+                    : key.type().kind()) {
+                case BOOLEAN -> BOOLEAN;
+                case INTEGER, MILLISECONDS, NUMBER -> NUMBER;
+                case STRING, NAME, PATTERN -> STRING;
+                case COUNT_OR_NODES -> haMode.equals("nodes") ? LIST : haMode.equals("exactly") ? NUMBER : STRING;
+            };
+        }
+
+        static Type ofArgument(String name) {
+            PolicyKey key = PolicyKey.ofArgument(name);
+            return ofKey((key == null && name.startsWith("x-")) ? PolicyKey.of(name.substring(2)) : key, "");
         }
     }
 

@@ -11,7 +11,7 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.ApplyTo;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueType;
 import java.util.List;
 import java.util.function.Predicate;
@@ -55,7 +55,7 @@ public final class PolicySearchVerbs {
 
     private static List<JsonNode> fetchMirroringPolicies(Invocation call, String kind) {
         return call.client().get("/" + kind).values().stream()
-                .filter(policy -> policy.path("definition").has(PolicyKeys.HA_MODE))
+                .filter(policy -> policy.path("definition").has(PolicyKey.HA_MODE.key()))
                 .toList();
     }
 

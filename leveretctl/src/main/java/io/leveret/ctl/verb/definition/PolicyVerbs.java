@@ -12,7 +12,7 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.IneffectiveSettings;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.Comparator;
@@ -113,7 +113,7 @@ public final class PolicyVerbs {
         }
         printResult(call, response, preview);
         IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
-        warnAboutUnknownNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
+        warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
     }
 
     /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */

@@ -5,7 +5,7 @@ import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.bridge.plan.BridgeException;
@@ -169,9 +169,9 @@ public final class FederationPlanner implements Planner {
         }
 
         private List<UpstreamRef> referencedUpstreams(EffectivePolicy policy) throws BridgeException {
-            String upstreamName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM);
-            String setName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_SET);
-            String pattern = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
+            String upstreamName = policy.stringValue(PolicyKey.FEDERATION_UPSTREAM.key());
+            String setName = policy.stringValue(PolicyKey.FEDERATION_UPSTREAM_SET.key());
+            String pattern = policy.stringValue(PolicyKey.FEDERATION_UPSTREAM_PATTERN.key());
             if (upstreamName != null) {
                 return toRefs(Stream.of(upstreamName));
             } else if (setName != null) {
@@ -182,7 +182,7 @@ public final class FederationPlanner implements Planner {
             try {
                 return toRefs(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
             } catch (IllegalArgumentException e) {
-                throw new BridgeException("the " + PolicyKeys.FEDERATION_UPSTREAM_PATTERN + " of policy '"
+                throw new BridgeException("the " + PolicyKey.FEDERATION_UPSTREAM_PATTERN + " of policy '"
                         + policy.policy() + "' is an invalid or too complex regular expression");
             }
         }

@@ -1,7 +1,7 @@
 package io.leveret.node.bridge.migration;
 
 import io.leveret.model.Plugins;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.view.MigrationFinding;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,7 +158,7 @@ public final class MigrationReview {
             return "is " + state + " there, so its messages cannot move now";
         }
         int mirrorCount = liveQueue.path("slave_nodes").size();
-        boolean hasMirrorPolicy = liveQueue.path("effective_policy_definition").has(PolicyKeys.HA_MODE);
+        boolean hasMirrorPolicy = liveQueue.path("effective_policy_definition").has(PolicyKey.HA_MODE.key());
         if (liveQueue.path("synchronised_slave_nodes").size() < mirrorCount) {
             return "has mirrors there that are not synchronised. Synchronise it before its node "
                     + liveQueue.path("node").asString("") + " stops";

@@ -6,6 +6,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -46,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * {@link AuthorizationPendingException}, unless this checker was created by {@link #blocking}.
  */
 public final class PermissionChecker {
-    private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
-    private static final String ALTERNATE_EXCHANGE = "alternate-exchange";
+    private static final String DEAD_LETTER_EXCHANGE = PolicyKey.DEAD_LETTER_EXCHANGE.argument();
+    private static final String ALTERNATE_EXCHANGE = PolicyKey.ALTERNATE_EXCHANGE.key();
 
     private static final String IMPERSONATOR = "impersonator";
     private static final RoutingKeyChecker ALLOW_ANY_KEY = key -> {};

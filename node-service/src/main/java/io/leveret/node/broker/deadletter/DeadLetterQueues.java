@@ -6,7 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -82,8 +82,8 @@ public final class DeadLetterQueues {
         Collection<PolicyDefinition> policies = image.policies(vhost).values();
         boolean needsPolicies = policies.stream()
                 .map(PolicyDefinition::definition)
-                .anyMatch(keys -> keys.containsKey(PolicyKeys.DEAD_LETTER_EXCHANGE)
-                        || keys.containsKey(PolicyKeys.DEAD_LETTER_ROUTING_KEY));
+                .anyMatch(keys -> keys.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key())
+                        || keys.containsKey(PolicyKey.DEAD_LETTER_ROUTING_KEY.key()));
         PolicyMatcher matcher = needsPolicies ? new PolicyMatcher(policies, List.of()) : null;
         Map<String, Set<String>> keysByExchange = new HashMap<>();
         for (QueueDefinition queue : image.queues(vhost).values()) {

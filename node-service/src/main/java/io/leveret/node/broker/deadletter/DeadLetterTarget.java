@@ -1,7 +1,7 @@
 package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.ShortString;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public record DeadLetterTarget(String exchange, @Nullable String routingKey, boolean isAtLeastOnce, boolean isDelay) {
     /** Returns the target of a queue, or null if it has no dead-letter exchange. */
     public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
-        String exchange = stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
+        String exchange = stringSetting(queue, policy, PolicyKey.DEAD_LETTER_EXCHANGE);
         // A standby queue holds copies for a passive cluster, which a catch-all policy must not dead-letter.
         return exchange == null || queue.kind() == QueueKind.STANDBY
                 ? null
                 : new DeadLetterTarget(
                         exchange,
-                        validKeyOrNull(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_ROUTING_KEY)),
-                        "at-least-once".equals(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_STRATEGY)),
+                        validKeyOrNull(stringSetting(queue, policy, PolicyKey.DEAD_LETTER_ROUTING_KEY)),
+                        "at-least-once".equals(stringSetting(queue, policy, PolicyKey.DEAD_LETTER_STRATEGY)),
                         queue.type().holdsUntilDue());
     }
 
@@ -34,7 +34,9 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
         return key == null || ShortString.fits(key) ? key : null;
     }
 
-    private static @Nullable String stringSetting(QueueDefinition queue, EffectivePolicy policy, String key) {
-        return PolicyPrecedence.value(key, queue.arguments(), policy.definition()) instanceof String text ? text : null;
+    private static @Nullable String stringSetting(QueueDefinition queue, EffectivePolicy policy, PolicyKey key) {
+        return PolicyPrecedence.value(key.key(), queue.arguments(), policy.definition()) instanceof String text
+                ? text
+                : null;
     }
 }

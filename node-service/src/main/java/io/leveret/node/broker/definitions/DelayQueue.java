@@ -3,6 +3,7 @@ package io.leveret.node.broker.definitions;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
@@ -53,7 +54,7 @@ public final class DelayQueue {
                 Map.of(
                         QueueType.ARGUMENT,
                         QueueType.DELAY.keyword(),
-                        "x-dead-letter-exchange",
+                        PolicyKey.DEAD_LETTER_EXCHANGE.argument(),
                         exchange.name().value(),
                         MARKER_ARGUMENT,
                         true));

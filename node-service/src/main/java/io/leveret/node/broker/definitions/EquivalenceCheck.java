@@ -1,6 +1,7 @@
 package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.message.FieldTableCodec;
@@ -18,26 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EquivalenceCheck {
 
-    private static final List<String> QUEUE_ARGUMENTS = List.of(
-            "x-expires",
-            "x-message-ttl",
-            "x-dead-letter-exchange",
-            "x-dead-letter-routing-key",
-            "x-dead-letter-strategy",
-            "x-max-length",
-            "x-max-length-bytes",
-            "x-max-in-memory-length",
-            "x-max-in-memory-bytes",
-            "x-max-priority",
-            "x-overflow",
-            "x-queue-mode",
-            "x-queue-version",
-            "x-single-active-consumer",
-            QueueType.ARGUMENT,
-            "x-quorum-initial-group-size",
-            "x-queue-leader-locator",
-            "x-queue-master-locator",
-            "x-delivery-limit");
+    private static final List<PolicyKey> QUEUE_ARGUMENTS =
+            PolicyKey.matching(key -> key.has(PolicyKey.Trait.ARGUMENT) || key.has(PolicyKey.Trait.ARGUMENT_ONLY));
 
     private EquivalenceCheck() {}
 
@@ -49,8 +32,9 @@ public final class EquivalenceCheck {
             diff = compareFlag("auto_delete", suffix, current.isAutoDelete(), requested.isAutoDelete());
         }
         for (int i = 0; diff == null && i < QUEUE_ARGUMENTS.size(); i++) {
-            if (!current.type().inapplicableArguments().contains(QUEUE_ARGUMENTS.get(i))) {
-                diff = compareArg(QUEUE_ARGUMENTS.get(i), suffix, current.arguments(), requested.arguments());
+            PolicyKey key = QUEUE_ARGUMENTS.get(i);
+            if (current.type().isCoveredBy(key.appliesTo())) {
+                diff = compareArg(key.argument(), suffix, current.arguments(), requested.arguments());
             }
         }
         return diff;
@@ -71,7 +55,7 @@ public final class EquivalenceCheck {
         }
         return diff != null
                 ? diff
-                : compareArg("alternate-exchange", suffix, current.arguments(), requested.arguments());
+                : compareArg(PolicyKey.ALTERNATE_EXCHANGE.key(), suffix, current.arguments(), requested.arguments());
     }
 
     private static @Nullable String compareFlag(String name, String suffix, boolean current, boolean requested) {

@@ -1,7 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.IneffectiveSettings;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +19,8 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
     public static final String MESSAGE_ID = "message_id";
     public static final long UNSET = 0;
 
-    /** The queue arguments, which are also the policy keys. */
-    public static final List<String> ARGUMENTS = List.of(
-            PolicyKeys.MESSAGE_DEDUPLICATION,
-            PolicyKeys.DEDUPLICATION_HEADER,
-            PolicyKeys.CACHE_SIZE,
-            PolicyKeys.CACHE_TTL);
+    private static final List<PolicyKey> KEYS = List.of(
+            PolicyKey.MESSAGE_DEDUPLICATION, PolicyKey.DEDUPLICATION_HEADER, PolicyKey.CACHE_SIZE, PolicyKey.CACHE_TTL);
 
     private static final int DEFAULT_KEYS = 100_000;
 
@@ -33,26 +29,27 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
      * without deduplication accepted any value, so an invalid one is ignored.
      */
     public static @Nullable Deduplication of(Map<String, Object> args, Map<String, Object> policy) {
-        if (!"true".equals(String.valueOf(value(PolicyKeys.MESSAGE_DEDUPLICATION, args, policy)))) {
+        if (!"true".equals(String.valueOf(value(PolicyKey.MESSAGE_DEDUPLICATION, args, policy)))) {
             return null;
         }
         return new Deduplication(
-                value(PolicyKeys.DEDUPLICATION_HEADER, args, policy) instanceof String header
+                value(PolicyKey.DEDUPLICATION_HEADER, args, policy) instanceof String header
                         ? header
-                        : PolicyKeys.DEDUPLICATION_HEADER,
-                positive(value(PolicyKeys.CACHE_SIZE, args, policy)),
-                positive(value(PolicyKeys.CACHE_TTL, args, policy)));
+                        : PolicyKey.DEDUPLICATION_HEADER.key(),
+                positive(value(PolicyKey.CACHE_SIZE, args, policy)),
+                positive(value(PolicyKey.CACHE_TTL, args, policy)));
     }
 
     /** Returns a warning for each argument that is invalid or has no effect. They quote no values. */
     public static List<String> warnings(Map<String, Object> args, Map<String, Object> policy) {
         List<String> warnings = new ArrayList<>();
-        for (String name : ARGUMENTS.stream().filter(args::containsKey).toList()) {
-            String warning = value(PolicyKeys.MESSAGE_DEDUPLICATION, args, policy) == null
-                            && !name.equals(PolicyKeys.MESSAGE_DEDUPLICATION)
-                    ? IneffectiveSettings.warning(name, "the queue has no " + PolicyKeys.MESSAGE_DEDUPLICATION)
+        for (PolicyKey key : KEYS) {
+            String name = key.argument();
+            String warning = value(PolicyKey.MESSAGE_DEDUPLICATION, args, policy) == null
+                            && key != PolicyKey.MESSAGE_DEDUPLICATION
+                    ? IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.MESSAGE_DEDUPLICATION)
                     : check(name, args.get(name));
-            if (warning != null) {
+            if (warning != null && args.containsKey(name)) {
                 warnings.add(warning);
             }
         }
@@ -60,23 +57,23 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
     }
 
     private static @Nullable String check(String name, @Nullable Object value) {
-        if (name.equals(PolicyKeys.MESSAGE_DEDUPLICATION)) {
+        if (name.equals(PolicyKey.MESSAGE_DEDUPLICATION.key())) {
             return List.of("true", "false").contains(String.valueOf(value))
                     ? null
                     : name + " is not true or false, so the queue does not deduplicate";
-        } else if (name.equals(PolicyKeys.DEDUPLICATION_HEADER)) {
+        } else if (name.equals(PolicyKey.DEDUPLICATION_HEADER.key())) {
             if ("".equals(value)) {
                 return name + " is empty, so it selects no named header";
             }
             return value instanceof String ? null : IneffectiveSettings.warning(name, "it is not a string");
-        } else if (name.equals(PolicyKeys.CACHE_SIZE) && positive(value) > PolicyKeys.MAX_CACHE_SIZE) {
-            return name + " is limited to " + PolicyKeys.MAX_CACHE_SIZE;
+        } else if (name.equals(PolicyKey.CACHE_SIZE.key()) && positive(value) > PolicyKey.MAX_CACHE_SIZE) {
+            return name + " is limited to " + PolicyKey.MAX_CACHE_SIZE;
         }
         return positive(value) == UNSET ? IneffectiveSettings.warning(name, "it is not a positive integer") : null;
     }
 
-    private static @Nullable Object value(String key, Map<String, Object> args, Map<String, Object> policy) {
-        return args.containsKey(key) ? args.get(key) : policy.get(key);
+    private static @Nullable Object value(PolicyKey key, Map<String, Object> args, Map<String, Object> policy) {
+        return args.getOrDefault(key.argument(), policy.get(key.key()));
     }
 
     /** Returns a positive integer, which may be given as a string, as STOMP clients must. Otherwise {@link #UNSET}. */
@@ -93,6 +90,6 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
     }
 
     public int maxKeys() {
-        return cacheSize == UNSET ? DEFAULT_KEYS : (int) Math.min(cacheSize, PolicyKeys.MAX_CACHE_SIZE);
+        return cacheSize == UNSET ? DEFAULT_KEYS : (int) Math.min(cacheSize, PolicyKey.MAX_CACHE_SIZE);
     }
 }

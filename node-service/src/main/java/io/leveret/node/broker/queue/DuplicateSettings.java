@@ -1,6 +1,6 @@
 package io.leveret.node.broker.queue;
 
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public record DuplicateSettings(Claims claims, @Nullable Deduplication deduplica
 
         public static Claims of(QueueDefinition queue, Map<String, Object> policy) {
             return queue.type().keepsUnacked()
-                            || Boolean.TRUE.equals(policy.get(PolicyKeys.HA_KEEP_UNACKED))
+                            || Boolean.TRUE.equals(policy.get(PolicyKey.HA_KEEP_UNACKED.key()))
                             || QueueSettings.of(queue, policy).dependsOnCounts()
                     ? ALWAYS
                     : AFTER_MOVES;

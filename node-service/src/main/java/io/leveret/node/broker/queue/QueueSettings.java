@@ -1,7 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.DelayedRetry;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -72,24 +72,25 @@ public record QueueSettings(
     }
 
     private static QueueSettings of(Map<String, Object> args, Map<String, Object> policy, QueueType type) {
-        boolean hasDlx = args.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
-        Object strategy = PolicyPrecedence.value("dead-letter-strategy", args, policy);
-        Object overflow = PolicyPrecedence.value("overflow", args, policy);
+        boolean hasDlx = args.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
+                || policy.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key());
+        Object strategy = PolicyPrecedence.value(PolicyKey.DEAD_LETTER_STRATEGY.key(), args, policy);
+        Object overflow = PolicyPrecedence.value(PolicyKey.OVERFLOW.key(), args, policy);
         boolean isCounted = type.countsDeliveries() || DelayedRetry.isTypeSet(args, policy);
         return new QueueSettings(
-                limit("max-length", args, policy),
-                limit("max-length-bytes", args, policy),
+                limit(PolicyKey.MAX_LENGTH, args, policy),
+                limit(PolicyKey.MAX_LENGTH_BYTES, args, policy),
                 overflowOf(overflow),
-                Boolean.TRUE.equals(args.get("x-single-active-consumer")),
-                (int) Math.min(MAX_PRIORITY, longOrDefault(args.get("x-max-priority"), 0)),
-                limit("message-ttl", args, policy),
-                limit("expires", args, policy),
+                Boolean.TRUE.equals(args.get(PolicyKey.SINGLE_ACTIVE_CONSUMER.argument())),
+                (int) Math.min(MAX_PRIORITY, longOrDefault(args.get(PolicyKey.MAX_PRIORITY.argument()), 0)),
+                limit(PolicyKey.MESSAGE_TTL, args, policy),
+                limit(PolicyKey.EXPIRES, args, policy),
                 hasDlx,
                 hasDlx && "at-least-once".equals(strategy),
-                isCounted ? limit("delivery-limit", args, policy) : NOT_COUNTED,
+                isCounted ? limit(PolicyKey.DELIVERY_LIMIT, args, policy) : NOT_COUNTED,
                 type.holdsUntilDue(),
                 DelayedRetry.of(args, policy),
-                longOrDefault(policy.get(PolicyKeys.DIAGNOSIS_PERIOD), DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
+                longOrDefault(policy.get(PolicyKey.DIAGNOSIS_PERIOD.key()), DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
     }
 
     private static Overflow overflowOf(@Nullable Object value) {
@@ -99,9 +100,10 @@ public record QueueSettings(
         return "reject-publish-dlx".equals(value) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
     }
 
-    private static long limit(String key, Map<String, Object> args, Map<String, Object> policy) {
-        return PolicyPrecedence.value(key, args, policy) instanceof Number value
-                ? PolicyPrecedence.limit(key, value)
+    /** Returns the effective value of a limit, or {@link #UNLIMITED}. */
+    public static long limit(PolicyKey key, Map<String, Object> args, Map<String, Object> policy) {
+        return PolicyPrecedence.value(key.key(), args, policy) instanceof Number value
+                ? PolicyPrecedence.limit(key.key(), value)
                 : UNLIMITED;
     }
 

@@ -23,11 +23,6 @@ public final class DefinitionImportValidator {
         return QueueArguments.validate(new QueueDefinition(queue.name(), queue.isDurable(), false, false, args));
     }
 
-    /** Returns whether this broker validates the queue argument, as it does all those that it obeys. */
-    public static boolean isKnownQueueArgument(String name) {
-        return QueueArguments.isKnown(name);
-    }
-
     /** Returns an error message if the exchange cannot be created. */
     public static Optional<String> validate(ExchangeDefinition exchange) {
         return Exchange.isKnownType(exchange.type())

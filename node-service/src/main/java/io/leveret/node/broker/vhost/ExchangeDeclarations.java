@@ -8,7 +8,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
@@ -56,7 +56,7 @@ final class ExchangeDeclarations {
             return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> declare(requested, absentError));
         }
         Map<String, Object> args = exchange.arguments();
-        String alternateKey = PolicyKeys.ALTERNATE_EXCHANGE;
+        String alternateKey = PolicyKey.ALTERNATE_EXCHANGE.key();
         ExchangeDefinition existing = image.exchange(exchange.name());
         // An existing exchange is only checked for equivalence, so skip the validation.
         if (existing == null && args.containsKey(alternateKey) && !(args.get(alternateKey) instanceof String)) {

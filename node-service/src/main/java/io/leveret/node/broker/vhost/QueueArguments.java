@@ -1,16 +1,16 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
-import io.leveret.model.ShortString;
-import io.leveret.model.definition.DelayedRetry;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.PolicyKey.Trait;
+import io.leveret.model.definition.PolicyValueType.Kind;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.FieldTableCodec;
-import io.leveret.node.broker.queue.Deduplication;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,32 +19,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
 final class QueueArguments {
-    private static final String DLX_ARGUMENT = "x-dead-letter-exchange";
-    private static final String LOCATOR_ARGUMENT = "x-queue-leader-locator";
-    /** Maximum value of x-expires and x-message-ttl, in milliseconds: ten years. */
-    private static final long MAX_TTL_MILLIS = 315_360_000_000L;
+    private static final String DLX_ARGUMENT = PolicyKey.DEAD_LETTER_EXCHANGE.argument();
+    private static final String LOCATOR_ARGUMENT = PolicyKey.QUEUE_LEADER_LOCATOR.argument();
 
-    private static final long MAX_PRIORITY = 255;
+    /** The error names the first invalid argument. These are checked after all others. */
+    private static final List<PolicyKey> CHECKED_LAST = List.of(
+            PolicyKey.QUEUE_TYPE,
+            PolicyKey.CONSUMER_TIMEOUT,
+            PolicyKey.DELIVERY_LIMIT,
+            PolicyKey.QUORUM_INITIAL_GROUP_SIZE);
 
-    private static final Map<String, Rule> RULES = rules();
-
-    /**
-     * Not validated, because releases that ignored these arguments accepted any value. {@link Deduplication#warnings}
-     * and {@link DelayedRetry#warnings} report invalid values.
-     */
-    private static final List<String> LENIENT_ARGUMENTS = Stream.concat(
-                    Deduplication.ARGUMENTS.stream(),
-                    PolicyKeys.DELAYED_RETRY.stream().map(key -> "x-" + key))
+    private static final List<PolicyKey> VALIDATED = Stream.of(PolicyKey.values())
+            .filter(key -> key.hasArgument() && !key.has(Trait.LENIENT_ARGUMENT) && key.appliesTo() != ApplyTo.STREAMS)
+            .sorted(Comparator.comparingInt(CHECKED_LAST::indexOf))
             .toList();
 
     private QueueArguments() {}
 
-    static boolean isKnown(String argument) {
-        return argument.equals(DLX_ARGUMENT) || RULES.containsKey(argument) || LENIENT_ARGUMENTS.contains(argument);
-    }
-
     static boolean hasLenientArguments(QueueDefinition queue) {
-        return LENIENT_ARGUMENTS.stream().anyMatch(queue.arguments()::containsKey);
+        return queue.arguments().keySet().stream()
+                .map(PolicyKey::ofArgument)
+                .anyMatch(key -> key != null && key.has(Trait.LENIENT_ARGUMENT));
     }
 
     /** Returns an error message if the queue cannot be created. */
@@ -76,20 +71,11 @@ final class QueueArguments {
             return Optional.of("invalid type '" + FieldTableCodec.typeName(args.get(DLX_ARGUMENT)) + "' for arg '"
                     + DLX_ARGUMENT + "' in queue " + queue);
         }
-        Optional<String> tooLong = checkLength(args.get(DLX_ARGUMENT));
-        if (tooLong.isPresent()) {
-            return tooLong.map(detail -> "invalid arg '" + DLX_ARGUMENT + "' for queue " + queue + ": " + detail);
-        }
-        for (Map.Entry<String, Rule> entry : RULES.entrySet()) {
-            if (args.containsKey(entry.getKey())) {
-                Optional<String> error = entry.getValue().validate(args.get(entry.getKey()), args);
-                if (error.isPresent()) {
-                    return error.map(
-                            detail -> "invalid arg '" + entry.getKey() + "' for queue " + queue + ": " + detail);
-                }
-            }
-        }
-        return Optional.empty();
+        return Stream.concat(Stream.of(PolicyKey.DEAD_LETTER_EXCHANGE), VALIDATED.stream())
+                .filter(key -> args.containsKey(key.argument()))
+                .flatMap(key -> checkValue(key, args).stream()
+                        .map(detail -> "invalid arg '" + key.argument() + "' for queue " + queue + ": " + detail))
+                .findFirst();
     }
 
     /** Rejects arguments that this queue type does not support, because they would have no effect. */
@@ -106,113 +92,47 @@ final class QueueArguments {
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type " + type.moduleName());
     }
 
-    private static Map<String, Rule> rules() {
-        Map<String, Rule> rules = new LinkedHashMap<>();
-        rules.put(
-                "x-expires",
-                (value, args) -> checkInteger(value).or(() -> {
-                    long millis = asLong(value);
-                    return millis == 0
-                            ? Optional.of("{value_zero,0}")
-                            : checkRange(millis, MAX_TTL_MILLIS, "value_too_large");
-                }));
-        rules.put("x-message-ttl", numberUpTo(MAX_TTL_MILLIS, "value_too_large"));
-        rules.put(
-                "x-dead-letter-routing-key",
-                (value, args) -> checkString(value)
-                        .or(() -> checkLength(value))
-                        .or(() -> args.containsKey(DLX_ARGUMENT)
-                                ? Optional.empty()
-                                : Optional.of("routing_key_but_no_dlx_defined")));
-        rules.put("x-dead-letter-strategy", oneOfOrError("invalid_dlx_strategy", "at-most-once", "at-least-once"));
-        List.of("x-max-length", "x-max-length-bytes", "x-max-in-memory-length", "x-max-in-memory-bytes")
-                .forEach(name -> rules.put(name, numberUpTo(Long.MAX_VALUE, "")));
-        rules.put("x-max-priority", numberUpTo(MAX_PRIORITY, "max_value_exceeded"));
-        rules.put("x-overflow", oneOfOrError("invalid_overflow", "drop-head", "reject-publish", "reject-publish-dlx"));
-        rules.put("x-queue-mode", oneOf("queue mode", "default", "lazy"));
-        rules.put(
-                "x-queue-version",
-                (value, args) -> checkInteger(value).or(() -> {
-                    long version = asLong(value);
-                    return version == 1 || version == 2
-                            ? Optional.empty()
-                            : Optional.of("\"unsupported queue version '" + version + "'\"");
-                }));
-        rules.put(
-                "x-single-active-consumer",
-                (value, args) -> value instanceof Boolean ? Optional.empty() : unacceptableType(value));
-        rules.put("x-queue-master-locator", oneOf("queue leader locator", "client-local", "min-masters", "random"));
-        rules.put(
-                LOCATOR_ARGUMENT, oneOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
-        rules.put(QueueType.ARGUMENT, oneOf("queue type", QueueType.keywords().toArray(String[]::new)));
-        rules.put("x-consumer-timeout", numberUpTo(Long.MAX_VALUE, ""));
-        rules.put(
-                "x-delivery-limit",
-                (value, args) -> checkInteger(value)
-                        .or(() -> asLong(value) == PolicyKeys.NO_DELIVERY_LIMIT
-                                ? Optional.empty()
-                                : checkRange(asLong(value), Long.MAX_VALUE, "")));
-        rules.put(
-                "x-quorum-initial-group-size",
-                (value, args) -> checkInteger(value)
-                        .or(() -> asLong(value) == 0
-                                ? Optional.of("{value_zero,0}")
-                                : checkRange(asLong(value), Long.MAX_VALUE, "")));
-        return rules;
-    }
-
-    /** Converts a value that has been validated as an integer. */
-    private static long asLong(@Nullable Object value) {
-        return value instanceof Number number ? number.longValue() : 0;
-    }
-
-    private static Rule numberUpTo(long max, String errorTag) {
-        return (value, args) -> checkInteger(value).or(() -> checkRange(asLong(value), max, errorTag));
-    }
-
-    private static Rule oneOf(String label, String... allowedValues) {
-        return (value, args) -> checkString(value)
-                .or(() -> List.of(allowedValues).contains(value)
-                        ? Optional.empty()
-                        : Optional.of("\"unsupported " + label + " '" + value + "'\""));
-    }
-
-    private static Rule oneOfOrError(String error, String... allowedValues) {
-        return (value, args) -> checkString(value)
-                .or(() -> List.of(allowedValues).contains(value) ? Optional.empty() : Optional.of(error));
-    }
-
-    private static Optional<String> checkInteger(@Nullable Object value) {
-        return FieldTableCodec.isInteger(value)
-                ? Optional.empty()
-                : Optional.of("\"expected integer, got " + FieldTableCodec.typeName(value) + "\"");
-    }
-
-    private static Optional<String> checkString(@Nullable Object value) {
-        return value instanceof String ? Optional.empty() : unacceptableType(value);
-    }
-
-    /** Checks that an exchange name or routing key fits in a short string. */
-    private static Optional<String> checkLength(@Nullable Object value) {
-        return value instanceof String text && !ShortString.fits(text)
-                ? Optional.of("{value_too_long," + text.getBytes(StandardCharsets.UTF_8).length + "}")
-                : Optional.empty();
-    }
-
-    private static Optional<String> unacceptableType(@Nullable Object value) {
-        return Optional.of("{unacceptable_type," + FieldTableCodec.typeName(value) + "}");
-    }
-
-    private static Optional<String> checkRange(long number, long max, String errorTag) {
-        if (number < 0) {
-            return Optional.of("{value_negative," + number + "}");
+    private static Optional<String> checkValue(PolicyKey key, Map<String, ? extends @Nullable Object> args) {
+        Object value = args.get(key.argument());
+        if (!key.argumentType().accepts(value instanceof Byte small ? Long.valueOf(small) : value)) {
+            return Optional.of(formatError(key, value));
         }
-        return number > max ? Optional.of("{" + errorTag + "," + number + "}") : Optional.empty();
+        boolean lacksExchange = key == PolicyKey.DEAD_LETTER_ROUTING_KEY && !args.containsKey(DLX_ARGUMENT);
+        return lacksExchange ? Optional.of("routing_key_but_no_dlx_defined") : Optional.empty();
     }
 
-    /** Validates one argument, returning an error message if it is invalid. */
-    @FunctionalInterface
-    private interface Rule {
-        Optional<String> validate(@Nullable Object value, Map<String, ? extends @Nullable Object> args);
+    /** Returns RabbitMQ's error for an invalid value. */
+    private static String formatError(PolicyKey key, @Nullable Object value) {
+        Kind kind = key.argumentType().kind();
+        if (kind == Kind.INTEGER) {
+            return value instanceof Number number && FieldTableCodec.isInteger(number)
+                    ? formatRangeError(key, number.longValue())
+                    : "\"expected integer, got " + FieldTableCodec.typeName(value) + "\"";
+        } else if (kind == Kind.BOOLEAN || !(value instanceof String)) {
+            return "{unacceptable_type," + FieldTableCodec.typeName(value) + "}";
+        } else if (kind == Kind.NAME) {
+            return "{value_too_long," + value.toString().getBytes(StandardCharsets.UTF_8).length + "}";
+        }
+        return switch (key) {
+            case DEAD_LETTER_STRATEGY -> "invalid_dlx_strategy";
+            case OVERFLOW -> "invalid_overflow";
+            case QUEUE_MASTER_LOCATOR -> formatUnsupported(PolicyKey.QUEUE_LEADER_LOCATOR, value);
+            default -> formatUnsupported(key, value);
+        };
+    }
+
+    private static String formatRangeError(PolicyKey key, long value) {
+        if (key == PolicyKey.QUEUE_VERSION) {
+            return formatUnsupported(key, value);
+        } else if (value > key.argumentType().max()) {
+            return (key == PolicyKey.MAX_PRIORITY ? "{max_value_exceeded," : "{value_too_large,") + value + "}";
+        }
+        return value > 0
+                ? formatUnsupported(key, value)
+                : (value == 0 ? "{value_zero," : "{value_negative,") + value + "}";
+    }
+
+    private static String formatUnsupported(PolicyKey key, Object value) {
+        return "\"unsupported " + key.key().replace('-', ' ') + " '" + value + "'\"";
     }
 }

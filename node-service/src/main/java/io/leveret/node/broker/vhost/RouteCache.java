@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.exchange.Exchange;
@@ -86,9 +86,9 @@ final class RouteCache {
     }
 
     private @Nullable String alternateOf(ExchangeDefinition exchange, DefinitionsImage image) {
-        return exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
+        return exchange.arguments().get(PolicyKey.ALTERNATE_EXCHANGE.key()) instanceof String argument
                 ? argument
-                : policies.forExchange(image, exchange.name()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
+                : policies.forExchange(image, exchange.name()).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key());
     }
 
     /** Routes a message, and caches the result if it is valid for other messages too. */

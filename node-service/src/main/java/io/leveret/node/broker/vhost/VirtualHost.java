@@ -7,7 +7,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
@@ -195,7 +195,7 @@ public final class VirtualHost {
             return OptionalLong.empty();
         }
         Map<String, Object> policy = policies.forQueue(image, definition).definition();
-        return PolicyPrecedence.value(PolicyKeys.CONSUMER_TIMEOUT, definition.arguments(), policy)
+        return PolicyPrecedence.value(PolicyKey.CONSUMER_TIMEOUT.key(), definition.arguments(), policy)
                         instanceof Number millis
                 ? OptionalLong.of(millis.longValue())
                 : OptionalLong.empty();

@@ -1,8 +1,11 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -98,6 +101,15 @@ public enum Feature {
 
     public String description() {
         return description;
+    }
+
+    /** Returns the features that must be enabled before the policy may be stored. */
+    public static List<Feature> requiredBy(PolicyDefinition policy) {
+        return Stream.of(PolicyKey.values())
+                .filter(key -> key.has(PolicyKey.Trait.REQUIRES_FLAG)
+                        && policy.definition().containsKey(key.key()))
+                .map(key -> valueOf(Objects.requireNonNull(key.featureFlag()).toUpperCase(Locale.ROOT)))
+                .toList();
     }
 
     static List<String> flags() {

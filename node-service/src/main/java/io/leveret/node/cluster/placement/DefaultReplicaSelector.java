@@ -2,7 +2,7 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class DefaultReplicaSelector implements ReplicaSelector {
     /** Keys that set the leader locator, in order of precedence: RabbitMQ's quorum queue key, then its classic one. */
     private static final List<String> LOCATOR_KEYS =
-            List.of(PolicyKeys.QUEUE_LEADER_LOCATOR, PolicyKeys.QUEUE_MASTER_LOCATOR);
+            List.of(PolicyKey.QUEUE_LEADER_LOCATOR.key(), PolicyKey.QUEUE_MASTER_LOCATOR.key());
     /** Locator values that select the node with the fewest leaders. */
     private static final Set<String> FEWEST_LEADERS_LOCATORS = Set.of("min-masters", "balanced", "least-leaders");
 

@@ -2,7 +2,7 @@ package io.leveret.node.cluster.safety;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf.Effect;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SafetyView;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -134,7 +134,7 @@ public final class QueueSafetyClassifier {
             return SafetyReason.ONE_NODE;
         }
         // Check ha-mode too: combined with an operator policy, it may lack valid ha-params and yield no mirroring.
-        return queue.mirroring() != null || queue.policy().definition().containsKey(PolicyKeys.HA_MODE)
+        return queue.mirroring() != null || queue.policy().definition().containsKey(PolicyKey.HA_MODE.key())
                 ? SafetyReason.NO_MIRROR
                 : SafetyReason.NO_POLICY;
     }

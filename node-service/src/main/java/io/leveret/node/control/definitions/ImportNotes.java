@@ -6,7 +6,7 @@ import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -14,7 +14,6 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.queue.Deduplication;
-import io.leveret.node.broker.vhost.DefinitionImportValidator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +25,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Adds warnings to the import report for objects that are valid but may not behave as expected. Deterministic. */
 final class ImportNotes {
-    private static final Set<String> QUORUM_ONLY_ARGUMENTS = Set.of("x-delivery-limit", "x-quorum-initial-group-size");
     private static final String PURPOSE_ARGUMENT = "x-internal-purpose";
     private static final Set<String> EXCHANGE_ARGUMENTS = Set.of("x-delayed-type", PURPOSE_ARGUMENT);
 
@@ -46,13 +44,13 @@ final class ImportNotes {
     void checkQueue(ImportEntry entry, QueueDefinition queue, DefinitionsImage image) {
         List<String> inapplicable = queue.type().inapplicableArgumentsOf(queue.arguments());
         for (String name : queue.arguments().keySet()) {
-            if (QUORUM_ONLY_ARGUMENTS.contains(name) && inapplicable.contains(name)) {
+            PolicyKey key = PolicyKey.ofArgument(name);
+            boolean needsQuorumQueue =
+                    key != null && key.appliesTo() == ApplyTo.QUORUM_QUEUES && key.ignoredReason() == null;
+            if (needsQuorumQueue && key != PolicyKey.QUEUE_LEADER_LOCATOR && inapplicable.contains(name)) {
                 entry.addDifference(IneffectiveSettings.warning(name, "this is not a quorum queue"));
             } else {
-                checkArgument(
-                        entry,
-                        name,
-                        DefinitionImportValidator.isKnownQueueArgument(name) || name.equals(PURPOSE_ARGUMENT));
+                checkArgument(entry, name, key != null || name.equals(PURPOSE_ARGUMENT));
             }
         }
         if (entry.isOmitted()) {
@@ -74,17 +72,17 @@ final class ImportNotes {
     private static void checkDeduplicationPlugin(ImportEntry entry, QueueDefinition queue, Deduplication settings) {
         if (queue.type().replicatesByMajority()) {
             entry.addDifference("it drops duplicates here, while RabbitMQ's deduplication plugin ignores quorum queues."
-                    + " To keep every message, remove " + PolicyKeys.MESSAGE_DEDUPLICATION);
+                    + " To keep every message, remove " + PolicyKey.MESSAGE_DEDUPLICATION);
             return;
         }
         if (settings.ttlMillis() != Deduplication.UNSET) {
-            entry.addDifference(describeWindow(PolicyKeys.CACHE_TTL));
+            entry.addDifference(describeWindow(PolicyKey.CACHE_TTL));
         }
         if (settings.cacheSize() != Deduplication.UNSET) {
-            entry.addDifference(describeWindow(PolicyKeys.CACHE_SIZE));
+            entry.addDifference(describeWindow(PolicyKey.CACHE_SIZE));
         }
-        if (!settings.header().equals(PolicyKeys.DEDUPLICATION_HEADER)) {
-            entry.addDifference(PolicyKeys.DEDUPLICATION_HEADER + " selects another key here, while RabbitMQ's"
+        if (!settings.header().equals(PolicyKey.DEDUPLICATION_HEADER.key())) {
+            entry.addDifference(PolicyKey.DEDUPLICATION_HEADER + " selects another key here, while RabbitMQ's"
                     + " deduplication plugin ignores this setting. Remove it to keep the plugin's key");
         }
         entry.addDifference(
@@ -92,14 +90,14 @@ final class ImportNotes {
                         + " never drops a delayed message or dead letter. Do not rely on the nack, and make consumers idempotent");
     }
 
-    private static String describeWindow(String setting) {
+    private static String describeWindow(PolicyKey setting) {
         return setting + " makes it drop a repeated key even after the first message is acked, while RabbitMQ's"
                 + " deduplication plugin ignores this setting on queues. Remove it if publishers reuse keys";
     }
 
     /** Names what a quorum queue has by default in RabbitMQ 4, but not in 3.13 or here. */
     private static void checkQuorumDefaults(ImportEntry entry, QueueDefinition queue, Map<String, Object> policy) {
-        if (PolicyPrecedence.value(PolicyKeys.DELIVERY_LIMIT, queue.arguments(), policy) == null) {
+        if (PolicyPrecedence.value(PolicyKey.DELIVERY_LIMIT.key(), queue.arguments(), policy) == null) {
             entry.addDifference("it loses RabbitMQ 4's default delivery limit. Add delivery-limit 20 to its policy");
         }
         entry.addDifference("it ignores message priorities, unlike in RabbitMQ 4."
@@ -130,7 +128,7 @@ final class ImportNotes {
             entry.addDifference("it applies to classic queues in RabbitMQ 4, but not here, because of"
                     + " queue-leader-locator. Use queue-master-locator for them");
         }
-        if (policy.definition().get(PolicyKeys.HA_PARAMS) instanceof List<?> namedNodes) {
+        if (policy.definition().get(PolicyKey.HA_PARAMS.key()) instanceof List<?> namedNodes) {
             List<String> unknown = namedNodes.stream()
                     .map(String::valueOf)
                     .filter(node -> !nodes.contains(node))
@@ -180,7 +178,7 @@ final class ImportNotes {
 
     private static String describeTie(
             PolicyDefinition winner, PolicyDefinition loser, QueueDefinition queue, PolicyMatcher matcher) {
-        boolean losesMirrors = loser.definition().containsKey(PolicyKeys.HA_MODE)
+        boolean losesMirrors = loser.definition().containsKey(PolicyKey.HA_MODE.key())
                 && matcher.forQueue(queue).mirroring() == null;
         return "'%s' and '%s' have the same priority, so only the first applies to queues such as '%s'%s. Put the keys into one policy"
                 .formatted(

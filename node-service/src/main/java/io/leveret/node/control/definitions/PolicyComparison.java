@@ -5,7 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.HaMode;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -87,7 +87,7 @@ final class PolicyComparison {
     /** Of policies with equal priority, returns a mirroring policy if there is one, since losing it matters most. */
     private static @Nullable PolicyDefinition mostSignificant(List<PolicyDefinition> candidates) {
         return candidates.stream()
-                .filter(policy -> policy.definition().containsKey(PolicyKeys.HA_MODE))
+                .filter(policy -> policy.definition().containsKey(PolicyKey.HA_MODE.key()))
                 .findFirst()
                 .orElse(candidates.isEmpty() ? null : candidates.get(0));
     }

@@ -4,7 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -156,12 +156,12 @@ final class PolicyReview {
     /** Returns the name of a mirroring policy that {@code policy} would override on classic queues, or null. */
     private static @Nullable String findOutrankedMirrorPolicy(
             PolicyDefinition policy, Map<String, PolicyDefinition> policies) {
-        if (!QueueType.CLASSIC.accepts(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {
+        if (!QueueType.CLASSIC.accepts(policy) || policy.definition().containsKey(PolicyKey.HA_MODE.key())) {
             return null;
         }
         return policies.values().stream()
                 .filter(other ->
-                        QueueType.CLASSIC.accepts(other) && other.definition().containsKey(PolicyKeys.HA_MODE))
+                        QueueType.CLASSIC.accepts(other) && other.definition().containsKey(PolicyKey.HA_MODE.key()))
                 .filter(other -> PolicyMatcher.PRECEDENCE.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()

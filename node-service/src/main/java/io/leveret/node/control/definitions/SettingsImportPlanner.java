@@ -6,7 +6,6 @@ import static io.leveret.model.definition.ParameterDefinition.VHOST_LIMITS;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
-import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
@@ -77,7 +76,7 @@ final class SettingsImportPlanner {
     private void planPolicy(ImportEntry entry) {
         PolicyDefinition policy =
                 PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), entry.json(), false);
-        checkRetrySupported(policy);
+        checkKeysSupported(policy);
         notes.checkPolicyKeys(entry, policy);
         plan.add(entry, new DefinitionChange.PutPolicy(policy));
     }
@@ -94,7 +93,7 @@ final class SettingsImportPlanner {
             requireFeature(Feature.LOCAL_SHOVELS, "a shovel with settings of RabbitMQ 4");
         }
         if (component.equals(OPERATOR_POLICY)) {
-            checkRetrySupported(RuntimeParameters.asPolicy(parameter));
+            checkKeysSupported(RuntimeParameters.asPolicy(parameter));
         }
         plan.add(entry, RuntimeParameters.putChange(parameter));
         if (component.equals(OPERATOR_POLICY)) {
@@ -122,10 +121,11 @@ final class SettingsImportPlanner {
     }
 
     /** Does not insist on the flag, because a new cluster loads its definitions before it has enabled any. */
-    private void checkRetrySupported(PolicyDefinition policy) {
-        if (DelayedRetry.needsFeatureFlag(policy) && flags.isUnsupported(Feature.DELAYED_RETRY)) {
-            requireFeature(Feature.DELAYED_RETRY, "a policy with delayed retry");
-        }
+    private void checkKeysSupported(PolicyDefinition policy) {
+        Feature.requiredBy(policy).stream()
+                .filter(flags::isUnsupported)
+                .forEach(feature -> requireFeature(
+                        feature, "a policy with " + feature.flag().replace('_', ' ')));
     }
 
     private void requireFeature(Feature feature, String subject) {

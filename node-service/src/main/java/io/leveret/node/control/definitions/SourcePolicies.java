@@ -3,7 +3,7 @@ package io.leveret.node.control.definitions;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.RabbitMqPattern;
@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -24,30 +23,6 @@ import tools.jackson.databind.JsonNode;
  * ignores a policy with a key that the queue type does not support, and breaks ties arbitrarily. Deterministic.
  */
 final class SourcePolicies {
-    /** Copied from {@code unsupported_policies} in RabbitMQ 3.13.7. {@code PolicyComparisonIT} verifies both sets. */
-    private static final Set<String> UNSUPPORTED_FOR_CLASSIC = Set.of(
-            PolicyKeys.MAX_AGE,
-            PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
-            PolicyKeys.QUEUE_LEADER_LOCATOR,
-            PolicyKeys.INITIAL_CLUSTER_SIZE,
-            PolicyKeys.DELIVERY_LIMIT,
-            PolicyKeys.DEAD_LETTER_STRATEGY,
-            PolicyKeys.MAX_IN_MEMORY_LENGTH,
-            PolicyKeys.MAX_IN_MEMORY_BYTES,
-            PolicyKeys.TARGET_GROUP_SIZE);
-
-    private static final Set<String> UNSUPPORTED_FOR_QUORUM = Set.of(
-            PolicyKeys.QUEUE_MODE,
-            PolicyKeys.HA_MODE,
-            PolicyKeys.HA_PARAMS,
-            PolicyKeys.HA_SYNC_MODE,
-            PolicyKeys.HA_PROMOTE_ON_SHUTDOWN,
-            PolicyKeys.HA_PROMOTE_ON_FAILURE,
-            PolicyKeys.QUEUE_MASTER_LOCATOR,
-            PolicyKeys.MAX_AGE,
-            PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
-            PolicyKeys.INITIAL_CLUSTER_SIZE);
-
     private final Map<String, PolicyDefinition> byName = new HashMap<>();
     private final Map<String, RabbitMqPattern> patterns = new HashMap<>();
     private final PolicyMatcher matcher;
@@ -85,14 +60,20 @@ final class SourcePolicies {
     /** Returns the comma-separated keys that make RabbitMQ skip the policy for this queue type; empty if none. */
     static String unsupportedKeys(PolicyDefinition policy, QueueType type) {
         return policy.definition().keySet().stream()
-                .filter((type == QueueType.CLASSIC ? UNSUPPORTED_FOR_CLASSIC : UNSUPPORTED_FOR_QUORUM)::contains)
+                .filter(name -> isUnsupported(PolicyKey.of(name), type))
                 .sorted()
                 .collect(Collectors.joining(", "));
     }
 
+    /** {@code PolicyComparisonIT} verifies this against RabbitMQ 3.13.7. */
+    private static boolean isUnsupported(@Nullable PolicyKey key, QueueType type) {
+        return (key == PolicyKey.DEAD_LETTER_STRATEGY && type == QueueType.CLASSIC)
+                || (key != null && key.has(PolicyKey.Trait.TYPED) && !type.isCoveredBy(key.appliesTo()));
+    }
+
     /** Returns whether RabbitMQ 4 applies the policy to classic queues, although 3.13 skips it. */
     static boolean isForClassicSince4(PolicyDefinition policy) {
-        return unsupportedKeys(policy, QueueType.CLASSIC).equals(PolicyKeys.QUEUE_LEADER_LOCATOR);
+        return unsupportedKeys(policy, QueueType.CLASSIC).equals(PolicyKey.QUEUE_LEADER_LOCATOR.key());
     }
 
     private boolean isSupported(PolicyDefinition policy, QueueType type) {

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueGroup;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
@@ -56,7 +57,7 @@ public final class QueueGroups {
                     queue.isExclusive(),
                     queue.isAutoDelete(),
                     queue.type(),
-                    queue.arguments().get("x-quorum-initial-group-size"),
+                    queue.arguments().get(PolicyKey.QUORUM_INITIAL_GROUP_SIZE.argument()),
                     queue.arguments().keySet());
         }
     }

@@ -3,6 +3,7 @@ package io.leveret.node.control.view;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ConnectionReference;
@@ -216,7 +217,7 @@ public final class QueueViews {
     /** Returns those fields of RabbitMQ's {@code backing_queue_status} that are meaningful in Leveret. */
     private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
-                PolicyPrecedence.value("queue-mode", queue.arguments(), policy.definition()), "default");
+                PolicyPrecedence.value(PolicyKey.QUEUE_MODE.key(), queue.arguments(), policy.definition()), "default");
         MessageStats stats = report.stats();
         Map<String, Object> status = new LinkedHashMap<>();
         status.put("mode", mode);

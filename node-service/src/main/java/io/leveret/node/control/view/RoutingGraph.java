@@ -8,7 +8,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.deadletter.DeadLetterTarget;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -158,9 +158,9 @@ public final class RoutingGraph {
 
     private Optional<Hop> alternateHop(ExchangeDefinition exchange) {
         String name = exchange.name().value();
-        String alternate = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
+        String alternate = exchange.arguments().get(PolicyKey.ALTERNATE_EXCHANGE.key()) instanceof String argument
                 ? argument
-                : policies.forExchange(name).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
+                : policies.forExchange(name).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key());
         return alternate == null || name.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Hop(exchange(name), exchange(alternate), Reason.ALTERNATE, "", Map.of()));

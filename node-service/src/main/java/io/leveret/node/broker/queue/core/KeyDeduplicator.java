@@ -1,7 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.model.Digests;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.message.FieldTableCodec;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -212,7 +212,7 @@ final class KeyDeduplicator {
         sha256.update(salt);
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(key));
         Map<String, @Nullable Object> headers = properties.headers();
-        long ownTtl = Deduplication.positive(headers.get(PolicyKeys.CACHE_TTL));
+        long ownTtl = Deduplication.positive(headers.get(PolicyKey.CACHE_TTL.key()));
         return new Digest(
                 digest.getLong(),
                 digest.getLong(),

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication.context;
 
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -83,7 +84,9 @@ public record QueuePolicy(
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {
-        return "lazy".equals(PolicyPrecedence.value("queue-mode", definition.arguments(), policy.definition()));
+        return "lazy"
+                .equals(PolicyPrecedence.value(
+                        PolicyKey.QUEUE_MODE.key(), definition.arguments(), policy.definition()));
     }
 
     private static LeaderSettings leaderSettings(

@@ -4,7 +4,6 @@ import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.ParameterOperations;
-import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;
@@ -136,8 +135,8 @@ public final class ParameterResource {
             resources.requireFeature(Feature.LOCAL_SHOVELS);
         }
         DefinitionChange change = RuntimeParameters.putChange(authorized);
-        if (change instanceof DefinitionChange.PutOperatorPolicy put && DelayedRetry.needsFeatureFlag(put.policy())) {
-            resources.requireFeature(Feature.DELAYED_RETRY);
+        if (change instanceof DefinitionChange.PutOperatorPolicy put) {
+            Feature.requiredBy(put.policy()).forEach(resources::requireFeature);
         }
         HandlerResponse response = resources.submitAndRespond(request, change);
         RuntimeParameters.warnings(authorized)

@@ -8,7 +8,7 @@ import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -138,8 +138,9 @@ final class PolicyEffects {
     }
 
     private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
-        return exchange.arguments().containsKey(PolicyKeys.ALTERNATE_EXCHANGE)
-                || policies.forExchange(exchange.name().value()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE) != null;
+        return exchange.arguments().containsKey(PolicyKey.ALTERNATE_EXCHANGE.key())
+                || policies.forExchange(exchange.name().value()).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key())
+                        != null;
     }
 
     private void addMoves(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {

@@ -1,37 +1,45 @@
 package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.queue.QueueSettings;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * Detects the harmful effects that a policy change may have on one queue. Compares the queue's effective settings,
  * which combine the policy with the queue's own arguments. Deterministic.
  */
 record PolicyImpact(
+        QueueDefinition queue,
+        EffectivePolicy oldPolicy,
+        EffectivePolicy newPolicy,
         QueueSettings oldSettings,
-        QueueSettings newSettings,
-        @Nullable MirroringPolicy oldMirroring,
-        @Nullable MirroringPolicy newMirroring) {
+        QueueSettings newSettings) {
+    private static final List<PolicyKey> DISCARDING_LIMITS =
+            PolicyKey.matching(key -> key.has(PolicyKey.Trait.DISCARDS) && key.has(PolicyKey.Trait.LOWER_WINS));
 
     static PolicyImpact of(QueueDefinition queue, EffectivePolicy oldPolicy, EffectivePolicy newPolicy) {
-        return new PolicyImpact(
-                QueueSettings.of(queue.arguments(), oldPolicy.definition()),
-                QueueSettings.of(queue.arguments(), newPolicy.definition()),
-                oldPolicy.mirroring(),
-                newPolicy.mirroring());
+        QueueSettings oldSettings = QueueSettings.of(queue.arguments(), oldPolicy.definition());
+        QueueSettings newSettings = QueueSettings.of(queue.arguments(), newPolicy.definition());
+        return new PolicyImpact(queue, oldPolicy, newPolicy, oldSettings, newSettings);
     }
 
     /** Whether the new policy lowers a TTL or limit so that a queue of the given size may lose messages. */
     boolean mayDropMessages(long messages, long bytes) {
         return messages > 0
-                && (expiresSooner()
-                        || newSettings.messageTtlMillis() < oldSettings.messageTtlMillis()
-                        || deliveryLimit(newSettings) < deliveryLimit(oldSettings)
-                        || newSettings.maxLength() < Math.min(oldSettings.maxLength(), messages)
-                        || newSettings.maxLengthBytes() < Math.min(oldSettings.maxLengthBytes(), bytes));
+                && DISCARDING_LIMITS.stream().anyMatch(key -> switch (key) {
+                    case MAX_LENGTH -> isLoweredBelow(key, messages);
+                    case MAX_LENGTH_BYTES -> isLoweredBelow(key, bytes);
+                    case DELIVERY_LIMIT -> deliveryLimit(newSettings) < deliveryLimit(oldSettings);
+                    default -> isLoweredBelow(key, QueueSettings.UNLIMITED);
+                });
+    }
+
+    private boolean isLoweredBelow(PolicyKey key, long usage) {
+        long oldLimit = QueueSettings.limit(key, queue.arguments(), oldPolicy.definition());
+        return QueueSettings.limit(key, queue.arguments(), newPolicy.definition()) < Math.min(oldLimit, usage);
     }
 
     private static long deliveryLimit(QueueSettings settings) {
@@ -57,6 +65,8 @@ record PolicyImpact(
 
     /** Whether the new policy keeps mirroring but lowers the in-sync minimum or allows unsynchronised promotion. */
     boolean weakensMirroring() {
+        MirroringPolicy oldMirroring = oldPolicy.mirroring();
+        MirroringPolicy newMirroring = newPolicy.mirroring();
         return oldMirroring != null
                 && newMirroring != null
                 && (newMirroring.minInSync() < oldMirroring.minInSync()

@@ -5,7 +5,6 @@ import io.leveret.model.VhostName;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
-import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
@@ -114,9 +113,7 @@ public final class PolicyResource {
             throw ControlApiException.vhostNotFound();
         }
         PolicyDefinition policy = parse(vhost, request.pathParam("name"), request.json(), isOperator);
-        if (DelayedRetry.needsFeatureFlag(policy)) {
-            resources.requireFeature(Feature.DELAYED_RETRY);
-        }
+        Feature.requiredBy(policy).forEach(resources::requireFeature);
         HandlerResponse response = resources.submitAndRespond(request, putChange(policy, isOperator));
         IneffectiveSettings.checkKeys(policy.definition().keySet())
                 .forEach(warning -> LOG.warn("policy '{}' in vhost '{}': {}", policy.name(), vhost, warning));

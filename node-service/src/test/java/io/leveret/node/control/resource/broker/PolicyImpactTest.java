@@ -2,7 +2,10 @@ package io.leveret.node.control.resource.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -11,9 +14,19 @@ class PolicyImpactTest {
             Map.of("delayed-retry-type", "all", "delayed-retry-min", 100, "delivery-limit", 3);
 
     private static boolean mayDropMessages(Map<String, Object> oldPolicy, Map<String, Object> newPolicy) {
-        QueueSettings oldSettings = QueueSettings.of(Map.of(), oldPolicy);
-        QueueSettings newSettings = QueueSettings.of(Map.of(), newPolicy);
-        return new PolicyImpact(oldSettings, newSettings, null, null).mayDropMessages(10, 1000);
+        QueueDefinition queue =
+                new QueueDefinition(new QueueName(new VhostName("/"), "q"), true, false, false, Map.of());
+        EffectivePolicy before = new EffectivePolicy("p", null, oldPolicy, null);
+        EffectivePolicy after = new EffectivePolicy("p", null, newPolicy, null);
+        return PolicyImpact.of(queue, before, after).mayDropMessages(10, 1000);
+    }
+
+    @Test
+    void onlyLimitsThatDiscardAreReported() {
+        assertThat(mayDropMessages(Map.of(), Map.of("message-ttl", 5))).isTrue();
+        assertThat(mayDropMessages(Map.of(), Map.of("max-length", 9))).isTrue();
+        assertThat(mayDropMessages(Map.of(), Map.of("max-length", 10))).isFalse();
+        assertThat(mayDropMessages(Map.of(), Map.of("consumer-timeout", 5))).isFalse();
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.leveret.node.cluster.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyKey;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PolicyFeaturesTest {
+    @Test
+    void keysNameExistingFlags() {
+        assertThat(PolicyKey.matching(key -> key.featureFlag() != null))
+                .map(PolicyKey::featureFlag)
+                .isNotEmpty()
+                .isSubsetOf(Feature.flags());
+    }
+
+    @Test
+    void retryTypeRequiresItsFlagButDeduplicationDoesNot() {
+        assertThat(Feature.requiredBy(policy("delayed-retry-type", "disabled"))).containsExactly(Feature.DELAYED_RETRY);
+        assertThat(Feature.requiredBy(policy("x-message-deduplication", true))).isEmpty();
+    }
+
+    private static PolicyDefinition policy(String key, Object value) {
+        return new PolicyDefinition(new VhostName("/"), "p", "", ApplyTo.ALL, 0, Map.of(key, value));
+    }
+}
