@@ -210,10 +210,6 @@ public class Change {
         return madeAt;
     }
 
-    public String via() {
-        return via;
-    }
-
     public String verb() {
         return verb;
     }
@@ -222,27 +218,7 @@ public class Change {
         return kind;
     }
 
-    public String vhost() {
-        return vhost;
-    }
-
     public String name() {
         return name;
-    }
-
-    public @Nullable String before() {
-        return before;
-    }
-
-    public @Nullable String after() {
-        return after;
-    }
-
-    public Outcome outcome() {
-        return outcome;
-    }
-
-    public @Nullable String reason() {
-        return reason;
     }
 }

@@ -11,6 +11,7 @@ import io.leveret.admin.security.SignedInUser;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.api.UserOperations;
+import io.leveret.model.timeline.TimelineEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +51,12 @@ class AuditingBrokerCommandsTest extends AdminTest {
                 .at("/", "ha-all")
                 .withBody(Map.of("pattern", "^b", "definition", Map.of("ha-mode", "all"))));
         assertThat(newest()).satisfies(change -> {
-            assertThat(change.toEntry().author().user()).isEqualTo("ops");
-            assertThat(change.verb()).isEqualTo("save");
-            assertThat(change.kind()).isEqualTo("policy");
-            assertThat(change.outcome()).isEqualTo(Change.Outcome.DONE);
-            assertThat(change.before()).contains("^orders");
-            assertThat(change.after()).contains("\"^b\"");
+            assertThat(change.author().user()).isEqualTo("ops");
+            assertThat(change.action().verb()).isEqualTo("save");
+            assertThat(change.action().kind()).isEqualTo("policy");
+            assertThat(change.result().outcome()).isEqualTo("done");
+            assertThat(change.result().before()).contains("^orders");
+            assertThat(change.result().after()).contains("\"^b\"");
         });
     }
 
@@ -66,9 +67,9 @@ class AuditingBrokerCommandsTest extends AdminTest {
                         .at("/", "ha-all")
                         .withBody(Map.of("pattern", "", "definition", Map.of()))))
                 .isInstanceOf(BrokerRefusedException.class);
-        assertThat(newest().outcome()).isEqualTo(Change.Outcome.REFUSED);
-        assertThat(newest().reason()).contains("no policy provided");
-        assertThat(newest().after()).isNull();
+        assertThat(newest().result().outcome()).isEqualTo("refused");
+        assertThat(newest().result().reason()).contains("no policy provided");
+        assertThat(newest().result().after()).isNull();
     }
 
     @Test
@@ -79,16 +80,16 @@ class AuditingBrokerCommandsTest extends AdminTest {
                     throw new IOException("cut");
                 });
         assertThatThrownBy(() -> commands.apply(PolicyOperations.POLICIES.delete.at("/", "ha-all")));
-        assertThat(newest().outcome()).isEqualTo(Change.Outcome.UNKNOWN);
-        assertThat(newest().before()).contains("^orders");
+        assertThat(newest().result().outcome()).isEqualTo("unknown");
+        assertThat(newest().result().before()).contains("^orders");
     }
 
     @Test
     void passwordHashesAreNotRecorded() {
         NODE.on("PUT /users/guest", request -> FakeNode.empty(204));
         commands.apply(UserOperations.SAVE.at("guest").withBody(Map.of("password", "geheim")));
-        assertThat(newest().before()).contains("administrator").doesNotContain("aGFzaA==");
-        assertThat(newest().after()).doesNotContain("aGFzaA==").doesNotContain("geheim");
+        assertThat(newest().result().before()).contains("administrator").doesNotContain("aGFzaA==");
+        assertThat(newest().result().after()).doesNotContain("aGFzaA==").doesNotContain("geheim");
     }
 
     @Test
@@ -96,7 +97,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
         NODE.on("DELETE /queues/%2F/plain", request -> FakeNode.empty(204));
         NODE.forget();
         commands.apply(QueueOperations.DELETE.at("/", "plain"));
-        assertThat(newest().before()).contains("\"name\":\"plain\"");
+        assertThat(newest().result().before()).contains("\"name\":\"plain\"");
         assertThat(NODE.received())
                 .extracting(FakeNode.Received::target)
                 .containsExactly(
@@ -104,7 +105,7 @@ class AuditingBrokerCommandsTest extends AdminTest {
                         "/queues/%2F/plain", "/queues/%2F/plain?disable_stats=true");
     }
 
-    private Change newest() {
-        return changes.findAll(Sort.by("id").descending()).get(0);
+    private TimelineEntry newest() {
+        return changes.findAll(Sort.by("id").descending()).get(0).toEntry();
     }
 }

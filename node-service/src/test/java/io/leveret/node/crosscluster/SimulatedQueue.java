@@ -9,7 +9,6 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
-import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -96,7 +95,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                             this),
                     QueueSettings.of(definition.arguments(), Map.of()));
             served = new LeaderDriver(core, queue, this::readCopies, mode, new PlannedMove.Timeouts(1, 1), () -> false);
-            served.start(false, DuplicateSettings.NONE);
+            served.start(false, QueueFixtures.NO_DUPLICATE_HANDLING);
         });
     }
 

@@ -152,7 +152,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
                         new ControlApi(() -> isStopped ? null : parts)
-                                .servlet(this, SECRET, clock, randomness, ControlTls.NONE),
+                                .servlet(this, SECRET, clock, randomness, new ControlTls(null, false)),
                         () -> !isStopped))
                 .port();
     }

@@ -88,7 +88,7 @@ public abstract class WholeNodesTest {
                                     ControlFixture.SECRET,
                                     new SystemClock(),
                                     new SecureRandomness(),
-                                    ControlTls.NONE),
+                                    new ControlTls(null, false)),
                     () -> true);
         }
 

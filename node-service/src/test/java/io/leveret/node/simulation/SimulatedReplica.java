@@ -6,7 +6,6 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
-import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -16,6 +15,7 @@ import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.cluster.replication.core.ChannelKey;
@@ -154,7 +154,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (node.cluster.retries != null) {
             node.cluster.retries.onLeading(this);
         }
-        served.start(false, duplicates == null ? DuplicateSettings.NONE : duplicates.settings);
+        served.start(false, duplicates == null ? QueueFixtures.NO_DUPLICATE_HANDLING : duplicates.settings);
         queue.setReplicatingDeadLetters(node.cluster.deadLetters != null && node.cluster.deadLetters.isReplicated);
         isAwaitingClaims = queue.beginClaimWait();
         if (isAwaitingClaims) {

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param deduplication null if the queue does not deduplicate publishes
  */
 public record DuplicateSettings(Claims claims, @Nullable Deduplication deduplication) {
-    /** The settings while the cluster has members of an older release. */
-    public static final DuplicateSettings NONE = new DuplicateSettings(Claims.NEVER, null);
-
     /** After which leader changes consumers keep their unacked messages. */
     public enum Claims {
         NEVER,

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * this node refuses to call nodes that do not offer TLS.
  */
 public record ControlTls(@Nullable TlsMaterial material, boolean isRequired) {
-    public static final ControlTls NONE = new ControlTls(null, false);
-
     List<byte[]> certificates() {
         return material == null ? List.of() : material.certificates();
     }

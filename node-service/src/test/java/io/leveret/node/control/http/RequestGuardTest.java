@@ -30,7 +30,7 @@ class RequestGuardTest {
         }
     };
     private final RequestGuard guard =
-            new RequestGuard(signature, steppingClock, new SecureRandomness(), ControlTls.NONE);
+            new RequestGuard(signature, steppingClock, new SecureRandomness(), new ControlTls(null, false));
 
     @ParameterizedTest
     @ValueSource(longs = {-400 * DAY_MILLIS, -90_000, 0, 90_000, 400 * DAY_MILLIS})

@@ -3,10 +3,14 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DuplicateSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the inputs of a queue for tests. */
 public final class QueueFixtures {
+    public static final DuplicateSettings NO_DUPLICATE_HANDLING =
+            new DuplicateSettings(DuplicateSettings.Claims.NEVER, null);
+
     private QueueFixtures() {}
 
     /** Returns the inheritance of a leader that knows nothing about earlier deliveries. */
