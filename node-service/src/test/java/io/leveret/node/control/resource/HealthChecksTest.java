@@ -47,7 +47,7 @@ class HealthChecksTest {
                         .replace("{within}/{unit}", "1/days")
                         .replace("{port}", "15681")
                         .replace("{protocol}", "clustering")
-                        .replace("{node}", "rabbit1@localhost")
+                        .replace("{name}", "rabbit1@localhost")
                         .replace("{vhost}", "%2F"))
                 .toList();
     }
