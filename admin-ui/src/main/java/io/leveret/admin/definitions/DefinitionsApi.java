@@ -5,10 +5,11 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
 import io.leveret.admin.web.api.ApiResponses;
-import io.leveret.admin.web.api.DryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
+import io.leveret.admin.web.api.SelectorGuard;
 import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.Query;
 import io.leveret.model.view.DefinitionsView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
@@ -51,8 +52,9 @@ class DefinitionsApi {
             HttpServletRequest request) {
         DefinitionsUpload upload = new DefinitionsUpload(
                 vhost == null ? "" : vhost,
-                JsonBody.withRawElements(body, "failed_to_parse_json").fields());
-        if (DryRun.isRequested(request)) {
+                SelectorGuard.checkBody(request, JsonBody.withRawElements(body, "failed_to_parse_json"))
+                        .fields());
+        if (SelectorGuard.isSet(request, Query.DRY_RUN)) {
             return ResponseEntity.ok(upload.dryRun(queries));
         }
         return ApiResponses.of(
@@ -76,7 +78,7 @@ class DefinitionsApi {
         return importDefinitions(vhost, file, request);
     }
 
-    /** Treats any value other than "false" as true, so that a typo cannot turn a dry run into an import. */
+    /** Treats any value other than "false" as true. */
     private static boolean isEnabled(HttpServletRequest request, String parameter) {
         String value = request.getParameter(parameter);
         return value != null && !value.equals("false");

@@ -11,11 +11,9 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.PublishRequest;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 
 /** Publishes messages over the HTTP API. */
 @Api
@@ -27,21 +25,17 @@ class ExchangeApi {
     }
 
     @PostMapping("/exchanges/{vhost}/{name}/publish")
-    ResponseEntity<Object> publish(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
+    ResponseEntity<Object> publish(@PathVariable String vhost, @PathVariable String name, JsonBody body) {
         return publishMessage(vhost, name, body);
     }
 
     /** Publishes to the default exchange, whose empty name results in a double slash. */
     @PostMapping("/exchanges/{vhost}//publish")
-    ResponseEntity<Object> publish(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
+    ResponseEntity<Object> publish(@PathVariable String vhost, JsonBody body) {
         return publishMessage(vhost, Formats.DEFAULT_EXCHANGE, body);
     }
 
-    private ResponseEntity<Object> publishMessage(String vhost, String name, byte @Nullable [] body) {
-        JsonBody message = JsonBody.of(body).requireFieldsOf(ExchangeOperations.PUBLISH);
+    private ResponseEntity<Object> publishMessage(String vhost, String name, JsonBody message) {
         if (!(message.get("payload") instanceof String payload)) {
             throw ApiException.badRequest("payload_not_string");
         }

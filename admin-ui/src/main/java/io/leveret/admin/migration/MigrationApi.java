@@ -4,8 +4,10 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
+import io.leveret.admin.web.api.SelectorGuard;
 import io.leveret.model.api.MigrationOperations;
-import java.util.Map;
+import io.leveret.model.control.DrainRequest;
+import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -20,9 +22,8 @@ class MigrationApi {
     }
 
     @PostMapping("/migration/drain")
-    ResponseEntity<Object> drain(@RequestBody byte[] body) {
-        return ApiResponses.of(commands.apply(MigrationOperations.DRAIN
-                .at()
-                .withBody(Map.of("pattern", JsonBody.of(body).text("pattern", ".*")))));
+    ResponseEntity<Object> drain(@RequestBody byte[] body, HttpServletRequest request) {
+        String pattern = SelectorGuard.checkBody(request, JsonBody.of(body)).text("pattern", ".*");
+        return ApiResponses.of(commands.apply(MigrationOperations.DRAIN.at().withBody(new DrainRequest(pattern))));
     }
 }

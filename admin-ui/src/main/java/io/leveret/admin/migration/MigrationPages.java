@@ -10,6 +10,7 @@ import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.MigrationOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
+import io.leveret.model.control.DrainRequest;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -78,7 +79,7 @@ class MigrationPages {
                             + " the publishers.";
                 }
                 case "drain" -> {
-                    commands.apply(MigrationOperations.DRAIN.at().withBody(Map.of("pattern", pattern)));
+                    commands.apply(MigrationOperations.DRAIN.at().withBody(new DrainRequest(pattern)));
                     yield "These queues are being drained.";
                 }
                 case "back" -> {

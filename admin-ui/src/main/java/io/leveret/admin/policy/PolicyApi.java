@@ -5,17 +5,16 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiRequests;
 import io.leveret.admin.web.api.ApiResponses;
-import io.leveret.admin.web.api.DryRun;
 import io.leveret.admin.web.api.JsonBody;
+import io.leveret.admin.web.api.SelectorGuard;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.Query;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.PutMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 
 /** Serves changes of policies and operator policies, and turns a dry run into a preview. The nodes validate them. */
 @Api
@@ -29,11 +28,10 @@ class PolicyApi {
     }
 
     @PutMapping({"/policies/{vhost}/{name}", "/operator-policies/{vhost}/{name}"})
-    ResponseEntity<Object> save(@RequestBody(required = false) byte @Nullable [] body, HttpServletRequest request) {
+    ResponseEntity<Object> save(JsonBody body, HttpServletRequest request) {
         Call<?> call = ApiRequests.call(request);
-        Map<String, Object> policy =
-                JsonBody.of(body).requireFieldsOf(call.operation()).fields();
-        if (DryRun.isRequested(request)) {
+        Map<String, Object> policy = body.fields();
+        if (SelectorGuard.isSet(request, Query.DRY_RUN)) {
             policy.putAll(call.variables());
             return ResponseEntity.ok(queries.get(operations(call).preview.at().withBody(policy)));
         }
@@ -43,7 +41,7 @@ class PolicyApi {
     @DeleteMapping({"/policies/{vhost}/{name}", "/operator-policies/{vhost}/{name}"})
     ResponseEntity<Object> delete(HttpServletRequest request) {
         Call<?> call = ApiRequests.call(request);
-        return DryRun.isRequested(request)
+        return SelectorGuard.isSet(request, Query.DRY_RUN)
                 ? ResponseEntity.ok(queries.get(operations(call).previewDeletion.at(call.variables())))
                 : ApiResponses.of(commands.apply(call));
     }

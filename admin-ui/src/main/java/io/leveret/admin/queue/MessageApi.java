@@ -2,9 +2,9 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
-import io.leveret.admin.web.api.DryRun;
 import io.leveret.admin.web.api.JsonBody;
-import io.leveret.model.api.MessageOperations;
+import io.leveret.admin.web.api.SelectorGuard;
+import io.leveret.model.api.Query;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.MoveRequest;
@@ -13,14 +13,12 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 
 /** Serves the message browser and message moves, which are Leveret's extensions to /api/queues. */
@@ -69,12 +67,8 @@ class MessageApi {
 
     @PostMapping("/queues/{vhost}/{name}/moves")
     ResponseEntity<Object> move(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body,
-            HttpServletRequest http) {
-        JsonBody fields = JsonBody.of(body).requireFieldsOf(MessageOperations.MOVE);
-        MoveRequest request = parse(() -> toMoveRequest(fields, DryRun.isRequested(http)));
+            @PathVariable String vhost, @PathVariable String name, JsonBody fields, HttpServletRequest http) {
+        MoveRequest request = parse(() -> toMoveRequest(fields, SelectorGuard.isSet(http, Query.DRY_RUN)));
         return ResponseEntity.status(HttpStatus.CREATED)
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(browser.startMove(vhost, name, request));

@@ -25,13 +25,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 import tools.jackson.databind.JsonNode;
 
 /** Serves /api/queues. */
@@ -80,11 +78,7 @@ class QueueApi {
     }
 
     @PutMapping("/queues/{vhost}/{name}")
-    ResponseEntity<Object> declare(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody queue = JsonBody.of(body);
+    ResponseEntity<Object> declare(@PathVariable String vhost, @PathVariable String name, JsonBody queue) {
         if (queue.bool("exclusive", false)) {
             throw ApiException.badRequest("'exclusive' must be false: an exclusive queue belongs to a connection, "
                     + "so only an AMQP client can declare one");
@@ -100,11 +94,7 @@ class QueueApi {
     }
 
     @PostMapping("/queues/{vhost}/{name}/get")
-    ResponseEntity<Object> fetch(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody fields = JsonBody.of(body).requireFieldsOf(MessageOperations.FETCH);
+    ResponseEntity<Object> fetch(@PathVariable String vhost, @PathVariable String name, JsonBody fields) {
         String ackMode = fields.text("ackmode", "");
         String encoding = fields.text("encoding", "");
         if (!ACK_MODES.contains(ackMode)) {
@@ -125,12 +115,8 @@ class QueueApi {
     }
 
     @PostMapping("/queues/{vhost}/{name}/actions")
-    ResponseEntity<Object> runAction(
-            @PathVariable String vhost,
-            @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        String action =
-                JsonBody.of(body).requireFieldsOf(QueueOperations.ACTION).text("action", "");
+    ResponseEntity<Object> runAction(@PathVariable String vhost, @PathVariable String name, JsonBody body) {
+        String action = body.text("action", "");
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ApiException.badRequest(List.of("unknown", action));
         }

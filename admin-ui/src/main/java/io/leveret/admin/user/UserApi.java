@@ -20,13 +20,11 @@ import io.leveret.model.view.WhoamiView;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 
 /** Serves /api/users, /api/user-limits and /api/whoami. */
 @Api
@@ -57,8 +55,7 @@ class UserApi {
     }
 
     @PutMapping("/users/{name}")
-    ResponseEntity<Object> save(@PathVariable String name, @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody user = JsonBody.of(body);
+    ResponseEntity<Object> save(@PathVariable String name, JsonBody user) {
         if (!user.has("tags") && !user.has("administrator")) {
             throw ApiException.badRequest("tags_not_present");
         }

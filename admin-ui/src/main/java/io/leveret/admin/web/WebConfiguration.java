@@ -2,6 +2,7 @@ package io.leveret.admin.web;
 
 import io.leveret.admin.security.RequestBodyLimiter;
 import io.leveret.admin.web.api.ApiAccessInterceptor;
+import io.leveret.admin.web.api.JsonBodyResolver;
 import io.leveret.admin.web.api.JsonRequestFilter;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.PageAccessInterceptor;
@@ -78,6 +79,7 @@ class WebConfiguration {
             @Override
             public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
                 resolvers.add(new CurrentUserResolver());
+                resolvers.add(new JsonBodyResolver());
             }
         };
     }

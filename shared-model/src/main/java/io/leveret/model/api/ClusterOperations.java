@@ -47,6 +47,8 @@ public final class ClusterOperations {
     public static final Operation<List<Object>> DEPRECATED_IN_USE =
             list("deprecated-features/used", Object.class).expose(Tag.ADMINISTRATOR, "Always empty");
     public static final Operation<Void> REBALANCE = post("rebalance/queues")
+            .refusesIgnored(Selectors.QUEUES)
+            .refusesIgnored("node", "type")
             .forward(Tag.ADMINISTRATOR, "Starts to spread the replicas and leaders of queues over the nodes")
             .accepts(Query.BY, Query.LEADERS_ONLY)
             .audited(Audit.setting("rebalance", "queues").named("all"));

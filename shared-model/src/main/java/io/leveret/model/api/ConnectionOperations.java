@@ -27,8 +27,9 @@ public final class ConnectionOperations {
     public static final Operation<List<Object>> LIST_OF_USER = list("connections/username/{name}", Object.class)
             .expose(Tag.MANAGEMENT, "Lists the connections of a user")
             .accepts(Query.PAGED);
-    public static final Operation<Void> CLOSE_OF_USER =
-            delete("connections/username/{name}").expose(Tag.MANAGEMENT, "Closes the connections of a user");
+    public static final Operation<Void> CLOSE_OF_USER = delete("connections/username/{name}")
+            .refusesIgnored("vhost", "node")
+            .expose(Tag.MANAGEMENT, "Closes the connections of a user");
     public static final Operation<List<ChannelView>> CHANNELS = list("channels", ChannelView.class)
             .expose(Tag.MANAGEMENT, "Lists all channels")
             .accepts(Query.PAGED, Query.SAMPLES);

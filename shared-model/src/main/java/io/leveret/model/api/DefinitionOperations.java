@@ -16,6 +16,7 @@ public final class DefinitionOperations {
             .accepts(Query.COLUMNS, Query.DOWNLOAD);
     public static final Operation<ImportReport> IMPORT = post("definitions", DefinitionsView.class)
             .returns(ImportReport.class)
+            .refusesIgnored("vhost")
             .expose(Tag.ADMINISTRATOR, "Imports definitions; a dry run or report=true returns a report")
             .accepts(Query.DRY_RUN, Query.REPORT)
             .audited(Audit.setting("import", "definitions").named("all"));
@@ -32,6 +33,7 @@ public final class DefinitionOperations {
             .accepts(Query.COLUMNS, Query.DOWNLOAD);
     public static final Operation<ImportReport> LEGACY_IMPORT = post("all-configuration", DefinitionsView.class)
             .returns(ImportReport.class)
+            .refusesIgnored("vhost")
             .expose(Tag.ADMINISTRATOR, "The old name of /api/definitions")
             .accepts(Query.DRY_RUN, Query.REPORT);
     public static final Operation<List<ImportProgress>> IMPORTS =

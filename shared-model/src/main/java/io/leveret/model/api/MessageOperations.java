@@ -21,6 +21,7 @@ public final class MessageOperations {
     public static final Operation<List<FetchedMessage>> FETCH = post("queues/{vhost}/{name}/get", FetchRequest.class)
             .requires("count", "ackmode", "encoding")
             .returnsList(FetchedMessage.class)
+            .refusesIgnored(Selectors.MESSAGES)
             .expose(Tag.MANAGEMENT, "Gets messages")
             .audited(Audit.action("get messages from", "queue"));
     public static final Operation<MessagePage> LIST = get("queues/{vhost}/{name}/messages", MessagePage.class)
@@ -36,6 +37,9 @@ public final class MessageOperations {
     public static final Operation<MoveView> MOVE = post("queues/{vhost}/{name}/moves", MoveRequest.class)
             .requires("action")
             .returns(MoveView.class)
+            .refusesIgnored(Selectors.MESSAGES)
+            .refusesIgnored(Selectors.COUNT)
+            .refusesIgnored("rate", "destination", "dest", "dest_queue", "destination_queue", "target", "to")
             .expose(Tag.MANAGEMENT, "Starts to move or delete messages of a queue")
             .accepts(Query.DRY_RUN)
             .audited(Audit.action("{action}", "queue"));

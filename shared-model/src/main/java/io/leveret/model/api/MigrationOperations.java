@@ -5,6 +5,7 @@ import static io.leveret.model.api.Operation.get;
 import static io.leveret.model.api.Operation.post;
 
 import io.leveret.model.api.Operation.BodyMode;
+import io.leveret.model.control.DrainRequest;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 
@@ -20,16 +21,20 @@ public final class MigrationOperations {
     public static final Operation<MigrationReport> START = post("migration", Object.class)
             .body(BodyMode.RAW)
             .returns(MigrationReport.class)
+            .refusesIgnored(Selectors.QUEUES)
             .forward(Tag.ADMINISTRATOR, "Starts a migration from the HTTP API at this URL")
             .audited(Audit.setting("start", "migration").named("migration"));
-    public static final Operation<Void> DRAIN = post("migration/drain", Object.class)
+    public static final Operation<Void> DRAIN = post("migration/drain", DrainRequest.class)
+            .refusesIgnored(Selectors.QUEUES)
             .expose(Tag.ADMINISTRATOR, "Moves the backlog of the matching queues")
             .audited(Audit.setting("drain", "migration").named("migration"));
     public static final Operation<Void> REVERSE = post("migration/back")
+            .refusesIgnored(Selectors.QUEUES)
             .forward(Tag.ADMINISTRATOR, "Reverses the migration")
             .audited(Audit.setting("back", "migration").named("migration"));
     public static final Operation<MigrationReport> FINISH = delete("migration")
             .returns(MigrationReport.class)
+            .refusesIgnored(Selectors.QUEUES)
             .forward(Tag.ADMINISTRATOR, "Finishes the migration")
             .accepts(Query.FORCE, Query.IGNORE_CLIENTS)
             .audited(Audit.setting("finish", "migration").named("migration"));

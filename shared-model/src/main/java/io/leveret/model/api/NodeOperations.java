@@ -34,6 +34,7 @@ public final class NodeOperations {
             .forward(Tag.ADMINISTRATOR, "Revives a node")
             .audited(Audit.setting("revive", "node"));
     public static final Operation<Void> RESET_ALL_STATS = delete("reset")
+            .refusesIgnored("node")
             .expose(Tag.ADMINISTRATOR, "Resets the statistics of all nodes")
             .audited(Audit.action("reset", "statistics").named("of all nodes"));
     public static final Operation<Void> RESET_STATS = delete("reset/{name}")

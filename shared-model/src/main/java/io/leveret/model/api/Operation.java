@@ -1,6 +1,7 @@
 package io.leveret.model.api;
 
 import io.leveret.model.PercentEncoding;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class Operation<R> {
     private boolean isForwarded;
     private BodyMode bodyMode = BodyMode.CONVERT;
     private List<String> requiredFields = List.of();
+    private final List<String> selectors = new ArrayList<>();
     private List<Query> query = List.of();
     private String description = "";
     private @Nullable Tag tag;
@@ -131,6 +133,12 @@ public final class Operation<R> {
         return this;
     }
 
+    /** Adds {@link #selectors}. */
+    Operation<R> refusesIgnored(String... names) {
+        selectors.addAll(List.of(names));
+        return this;
+    }
+
     Operation<R> accepts(Query... parameters) {
         query = List.of(parameters);
         return this;
@@ -207,6 +215,14 @@ public final class Operation<R> {
     /** Returns the query parameters of the HTTP API. */
     public List<Query> query() {
         return query;
+    }
+
+    /**
+     * Returns the names with which a caller might try to narrow this operation. The HTTP API refuses a field that
+     * resembles one of them, unless it is a declared field of the body.
+     */
+    public List<String> selectors() {
+        return List.copyOf(selectors);
     }
 
     public String description() {

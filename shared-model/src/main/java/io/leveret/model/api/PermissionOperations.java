@@ -38,6 +38,7 @@ public final class PermissionOperations {
             .forward(Tag.ADMINISTRATOR, "Sets the topic permission for one exchange")
             .audited(Audit.setting("save", "topic permission").named("{user}"), GET_TOPICS);
     public static final Operation<Void> CLEAR_TOPICS = delete("topic-permissions/{vhost}/{user}")
+            .refusesIgnored("exchange")
             .forward(Tag.ADMINISTRATOR, "Clears the topic permissions for all exchanges")
             .audited(Audit.setting("delete", "topic permission").named("{user}"), GET_TOPICS);
     public static final Operation<Void> CLEAR_TOPIC = delete("topic-permissions/{vhost}/{user}/{exchange}")

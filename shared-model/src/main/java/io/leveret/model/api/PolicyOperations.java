@@ -41,6 +41,7 @@ public final class PolicyOperations {
                 .accepts(Query.COLUMNS);
         save = put(path, PolicyView.class)
                 .requires("pattern", "definition")
+                .refusesIgnored("apply-to", "applies-to")
                 .returns(PolicyPreview.class)
                 .expose(editor, "Sets one " + kind + "; a dry run previews its effect")
                 .accepts(Query.DRY_RUN)

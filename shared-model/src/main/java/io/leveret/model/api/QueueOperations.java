@@ -39,6 +39,8 @@ public final class QueueOperations {
             .expose(Tag.MANAGEMENT, "Declares a queue")
             .audited(Audit.action("save", "queue"), GET);
     public static final Operation<Void> DELETE = delete("queues/{vhost}/{name}")
+            .refusesIgnored(Selectors.MESSAGES)
+            .refusesIgnored(Selectors.COUNT)
             .forward(Tag.MANAGEMENT, "Deletes a queue")
             .accepts(Query.IF_UNUSED, Query.IF_EMPTY)
             .audited(Audit.action("delete", "queue"), GET);
@@ -47,10 +49,14 @@ public final class QueueOperations {
             .forward(Tag.MANAGEMENT, "Lists the bindings of a queue")
             .accepts(Query.PAGED);
     public static final Operation<Void> PURGE = delete("queues/{vhost}/{name}/contents")
+            .refusesIgnored(Selectors.MESSAGES)
+            .refusesIgnored(Selectors.COUNT)
+            .refusesIgnored("if-unused")
             .forward(Tag.MANAGEMENT, "Purges a queue")
             .audited(Audit.action("purge", "queue"));
     public static final Operation<Void> PAUSE = put("queues/{vhost}/{name}/pause", PauseRequest.class)
             .body(BodyMode.STRICT)
+            .refusesIgnored("until", "seconds", "duration")
             .forward(Tag.MANAGEMENT, "Pauses the deliveries of a queue")
             .audited(Audit.action("pause deliveries of", "queue").withBody());
     public static final Operation<Void> RESUME = put("queues/{vhost}/{name}/resume")

@@ -18,15 +18,18 @@ public final class StandbyOperations {
             get("standby/{vhost}", StandbyView.class).forward(Tag.MONITORING, "The replication state of one vhost");
     public static final Operation<Void> FOLLOW = put("standby/{vhost}", Object.class)
             .body(BodyMode.RAW)
+            .refusesIgnored("queue", "pattern")
             .forward(
                     Tag.ADMINISTRATOR,
                     "Makes the vhost a passive copy. The body has the list uris, and optionally force")
             .audited(Audit.setting("follow", "replication").named("{vhost}"));
     public static final Operation<Void> PROMOTE = post("standby/{vhost}/promote")
+            .refusesIgnored("queue", "pattern")
             .forward(Tag.ADMINISTRATOR, "Makes a passive vhost active")
             .audited(Audit.setting("promote", "replication").named("{vhost}"));
     public static final Operation<Void> SWITCH_OVER = post("standby/{vhost}/switchover", Object.class)
             .body(BodyMode.RAW)
+            .refusesIgnored("queue", "pattern")
             .forward(Tag.ADMINISTRATOR, "Swaps the roles of both clusters. The body may have the list uris")
             .audited(Audit.setting("switchover", "replication").named("{vhost}"));
     public static final Operation<VerificationView> VERIFY = post("standby/{vhost}/verify", Object.class)

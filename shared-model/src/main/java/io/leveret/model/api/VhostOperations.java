@@ -28,6 +28,7 @@ public final class VhostOperations {
             .forward(Tag.ADMINISTRATOR, "Creates or changes a vhost")
             .audited(Audit.setting("save", "vhost").named("{vhost}"), GET);
     public static final Operation<Void> DELETE = delete("vhosts/{vhost}")
+            .refusesIgnored("if-empty", "if-unused")
             .forward(Tag.ADMINISTRATOR, "Deletes a vhost with all that it has; 412 if it is protected")
             .audited(Audit.setting("delete", "vhost").named("{vhost}"), GET);
     public static final Operation<Void> PROTECT = post("vhosts/{vhost}/deletion/protection")

@@ -68,7 +68,10 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, required);
         checkVhost(user, required, vhost);
-        DryRun.rejectIfUnsupported(request, call.operation());
+        SelectorGuard.checkQuery(request);
+        if (!call.operation().isReadOnly() && call.operation().requestType() == Void.class) {
+            SelectorGuard.checkFields(request, JsonBodyResolver.readUnexpected(request));
+        }
         return true;
     }
 

@@ -7,6 +7,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a body to the request type of an operation, as leniently as RabbitMQ does and with its errors. */
@@ -19,20 +20,28 @@ public final class BodyConverter {
         if (operation.bodyMode() == BodyMode.RAW) {
             return body.fields();
         }
-        List<RecordComponent> components = List.of(operation.requestType().getRecordComponents());
-        List<String> names = components.stream().map(BodyConverter::fieldName).toList();
+        List<String> names = fieldNames(operation);
         if (operation.bodyMode() == BodyMode.STRICT
                 && !names.containsAll(body.fields().keySet())) {
             throw ApiException.badRequest("the body has an unknown field. Use " + String.join(" or ", names));
         }
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (RecordComponent component : components) {
+        for (RecordComponent component : operation.requestType().getRecordComponents()) {
             String name = fieldName(component);
             if (body.has(name) || !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
                 fields.put(name, convertField(body, name, component));
             }
         }
         return fields;
+    }
+
+    static List<String> fieldNames(Operation<?> operation) {
+        Class<?> type = operation.requestType();
+        return type.isRecord()
+                ? Stream.of(type.getRecordComponents())
+                        .map(BodyConverter::fieldName)
+                        .toList()
+                : List.of();
     }
 
     static String fieldName(RecordComponent component) {

@@ -8,10 +8,8 @@ import io.leveret.model.api.Query;
 import io.leveret.model.view.VhostScoped;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.support.DefaultConversionService;
-import org.springframework.web.bind.annotation.RequestBody;
 
 /** Serves every operation that is declared as forwarded. {@link ForwardingRegistrar} maps their paths. */
 @Api
@@ -28,10 +26,9 @@ class ForwardingApi {
         return send(toCall(request), request, user);
     }
 
-    Object forwardWithBody(
-            HttpServletRequest request, SignedInUser user, @RequestBody(required = false) byte @Nullable [] body) {
+    Object forwardWithBody(HttpServletRequest request, SignedInUser user, JsonBody body) {
         Call<?> call = toCall(request);
-        return send(call.withBody(BodyConverter.convert(JsonBody.of(body), call.operation())), request, user);
+        return send(call.withBody(BodyConverter.convert(body, call.operation())), request, user);
     }
 
     /** Passes on only the declared query parameters, because a node also knows internal ones. */
@@ -41,8 +38,9 @@ class ForwardingApi {
             call = switch (query) {
                 case COLUMNS, SORTED, PAGED -> call;
                 case SAMPLES -> SampleWindows.of(request, call);
-                case FORCE, IGNORE_CLIENTS, LEADERS_ONLY ->
-                    withFlag(call, query.names().get(0), request);
+                case DRY_RUN, IF_EMPTY, IF_UNUSED, LEADERS_ONLY ->
+                    call.withFlag(query.names().get(0), SelectorGuard.isSet(request, query));
+                case FORCE, IGNORE_CLIENTS -> withFlag(call, query.names().get(0), request);
                 default -> withValues(call, query.names(), request);
             };
         }

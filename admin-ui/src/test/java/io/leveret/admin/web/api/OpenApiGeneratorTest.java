@@ -89,7 +89,7 @@ class OpenApiGeneratorTest extends AdminTest {
             for (Parameter each : handler.getMethod().getParameters()) {
                 RequestParam query = each.getAnnotation(RequestParam.class);
                 boolean isForm = query != null && each.getType() == Map.class;
-                hasBody |= isForm || each.isAnnotationPresent(RequestBody.class);
+                hasBody |= isForm || each.getType() == JsonBody.class || each.isAnnotationPresent(RequestBody.class);
                 if (query != null && !isForm) {
                     assertThat(names).as(route).contains(query.name().isEmpty() ? each.getName() : query.name());
                 }

@@ -24,6 +24,13 @@ class PolicyFrameTest {
         assertThat(policy.applyTo()).isEqualTo(ApplyTo.ALL);
     }
 
+    @Test
+    void honoursMisspeltApplyTo() {
+        assertThat(policy(",\"apply_to\":\"quorum_queues\"").applyTo().word()).isEqualTo("quorum_queues");
+        assertThat(policy(",\"applyTo\":\"queues\",\"apply-to\":\"all\"").applyTo())
+                .isEqualTo(ApplyTo.ALL);
+    }
+
     @ParameterizedTest
     @CsvSource({"990,990", "-5,-5", "2.5,2", "-2.5,-2"})
     void everyNumberIsAValidPriority(String given, int taken) {

@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource.broker;
 
+import io.leveret.model.FieldNames;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.PolicyOperations;
@@ -159,7 +160,12 @@ public final class PolicyResource {
     }
 
     private static String applyTo(JsonNode body) {
-        JsonNode value = body.path("apply-to");
+        // Ignoring apply_to in a definitions file would apply the policy to everything.
+        JsonNode value = body.path(body.propertyNames().stream()
+                .filter(name ->
+                        !body.has("apply-to") && body.hasNonNull(name) && FieldNames.resembles(name, "apply-to"))
+                .findFirst()
+                .orElse("apply-to"));
         String applyTo =
                 value.isMissingNode() ? ApplyTo.ALL.word() : value.isString() ? value.stringValue() : value.toString();
         PolicyValidation.checkApplyTo(applyTo).ifPresent(error -> {
