@@ -1,5 +1,7 @@
 package io.leveret.model.definition;
 
+import io.leveret.model.EditDistance;
+import io.leveret.model.FieldNames;
 import io.leveret.model.ShortString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyValidation {
     private static final String PATTERN_ERROR = "pattern should be regular expression but is invalid: ";
     private static final int LINE_WIDTH = 80;
+    private static final int MAX_SUGGESTIONS = 5;
 
     private static final List<PolicyKey> MIRRORING =
             PolicyKey.matching(key -> key.key().startsWith("ha-"));
@@ -107,7 +111,28 @@ public final class PolicyValidation {
                 .or(() -> checkSingleUpstream(known))
                 .or(() -> unknown.isEmpty()
                         ? Optional.empty()
-                        : Optional.of("[" + String.join(",", unknown) + "] are not recognised policy settings"));
+                        : Optional.of("[" + String.join(",", unknown) + "] are not recognised policy settings"
+                                + suggestKeys(definition.keySet(), isOperator)));
+    }
+
+    /** Suggests the closest key for each name that no policy accepts, or returns an empty string. */
+    private static String suggestKeys(Set<String> names, boolean isOperator) {
+        List<PolicyKey> candidates = PolicyKey.matching(
+                key -> isOperator ? key.has(PolicyKey.Trait.OPERATOR) : !key.has(PolicyKey.Trait.ARGUMENT_ONLY));
+        List<String> suggestions = names.stream()
+                .filter(name -> PolicyKey.of(name) == null)
+                .sorted()
+                .limit(MAX_SUGGESTIONS)
+                .flatMap(name -> candidates.stream()
+                        .filter(key -> FieldNames.resembles(name, key.key())
+                                || FieldNames.resembles(name, key.argument())
+                                || key.key().endsWith("-" + name))
+                        .min(Comparator.comparingInt(key -> EditDistance.between(name, key.key())))
+                        .stream())
+                .map(PolicyKey::key)
+                .distinct()
+                .toList();
+        return suggestions.isEmpty() ? "" : ". Did you mean " + String.join(" and ", suggestions) + "?";
     }
 
     private static List<PolicyKey> sorted(Predicate<PolicyKey> filter) {

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PolicyValidationTest {
     private static String fault(Object... keysAndValues) {
@@ -19,6 +21,19 @@ class PolicyValidationTest {
             map.put((String) keysAndValues[i], keysAndValues[i + 1]);
         }
         return map;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ha_mode,ha-mode",
+        "haMode,ha-mode",
+        "max-lenght,max-length",
+        "x-message-ttl,message-ttl",
+        "cache-ttl,x-cache-ttl",
+        "ha-param,ha-params"
+    })
+    void suggestsMistypedKey(String typed, String key) {
+        assertThat(fault(typed, 1L)).endsWith("are not recognised policy settings. Did you mean " + key + "?");
     }
 
     @Test

@@ -14,7 +14,7 @@ public final class ErrorMessages {
             rule("<<>>", "an empty text"),
             rule("<<\"(.{0,4096}?)\">>", "“$1”"),
             rule(
-                    "^\\[\\{(“[^”]*”),.*] are not recognised policy settings",
+                    "^\\[\\{(“[^”]*”),.*] are not recognised policy settings\\.?",
                     "$1 is not a key of this kind of policy. Check its spelling."),
             rule("^Unrecognised terms \\[\\{(“[^”]*”),.*", "There is no limit $1."),
             rule("^pattern should be regular expression but is invalid: ", "The pattern is not a regular expression: "),

@@ -1,28 +1,28 @@
 package io.leveret.admin.web.api;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.net.http.HttpClient;
-import org.springframework.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import io.leveret.model.api.MessageOperations;
-import java.util.Objects;
-import io.leveret.model.api.Operation;
-import io.leveret.model.api.Operations;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.leveret.model.api.Query;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operations;
+import io.leveret.model.api.Query;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.http.HttpHeaders;
 
 class SelectorGuardTest extends AdminTest {
-private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             POST queues/v/q/moves                  | {"action":"requeue","id":"1-1-1"}        | id
             POST queues/v/q/moves                  | {"action":"requeue","id":null}           | id
             POST queues/v/q/moves                  | {"action":"requeue","messageIds":["1"]}  | messageIds
@@ -44,16 +44,16 @@ private static final HttpClient HTTP = HttpClient.newHttpClient();
             POST definitions?vhost=v               | {}                                       | vhost
             PUT policies/v/p?apply-to=queues       | {"pattern":"","definition":{}}           | apply-to
             """)
-void refusesIgnoredSelector(String request, String body, String field) throws Exception {
-HttpResponse<String> response = send(request, body);
+    void refusesIgnoredSelector(String request, String body, String field) throws Exception {
+        HttpResponse<String> response = send(request, body);
 
-assertThat(response.statusCode()).isEqualTo(400);
-assertThat(response.body()).contains("'" + field + "'", "nothing was changed");
-assertThat(NODE.changes()).isEmpty();
-}
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("'" + field + "'", "nothing was changed");
+        assertThat(NODE.changes()).isEmpty();
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             DELETE queues/v/q?if_empty=true          |                                      | queues/v/q?if-empty=true
             DELETE queues/v/q?if-empty=True          |                                      | queues/v/q?if-empty=true
             DELETE queues/v/q?if-unused              |                                      | queues/v/q?if-unused=true
@@ -67,43 +67,59 @@ assertThat(NODE.changes()).isEmpty();
             POST queues/v/q/moves                    | {"action":"requeue","comment":"a"}   | queues/v/q/moves
             POST migration/drain                     | {"pattern":"^a"}                     | migration/drain
             """)
-void honoursFlagsAndAcceptsOtherFields(String request, String body, String target) throws Exception {
-send(request, body);
+    void honoursFlagsAndAcceptsOtherFields(String request, String body, String target) throws Exception {
+        send(request, body);
 
-assertThat(NODE.changes()).extracting(FakeNode.Received::target).singleElement().asString().endsWith(target);
-}
+        assertThat(NODE.changes())
+                .extracting(FakeNode.Received::target)
+                .singleElement()
+                .asString()
+                .endsWith(target);
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', value = {"?dryRun=1 | x", "?x | dry-run", "?x | dry_run"})
-void noOperationIgnoresDryRun(String query, String field) throws Exception {
-for (Operation<?> operation : Operations.all()) {
-if (operation.isExposed() && !operation.isReadOnly()) {
-NODE.forget();
-String required = operation == MessageOperations.MOVE ? ",'action':'requeue'" : ",'pattern':'','definition':{}";
-HttpResponse<String> response = send(operation.toString().replaceAll("\\{\\w+}", "q") + query, "{'" + field + "':true" + required + "}");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"?dryRun=1 | x", "?x | dry-run", "?x | dry_run"})
+    void noOperationIgnoresDryRun(String query, String field) throws Exception {
+        for (Operation<?> operation : Operations.all()) {
+            if (operation.isExposed() && !operation.isReadOnly()) {
+                NODE.forget();
+                String required =
+                        operation == MessageOperations.MOVE ? ",'action':'requeue'" : ",'pattern':'','definition':{}";
+                HttpResponse<String> response = send(
+                        operation.toString().replaceAll("\\{\\w+}", "q") + query,
+                        "{'" + field + "':true" + required + "}");
 
-if (operation.query().contains(Query.DRY_RUN)) {
-assertThat(NODE.received()).as("%s", operation).singleElement().asString().containsPattern("/preview|/deletion|dry-run=true|\"dry_run\":true");
-} else {
-assertThat(response.body()).as("%s", operation).contains("have a dry run");
-assertThat(NODE.changes()).isEmpty();
-}
-}
-}
-}
+                if (operation.query().contains(Query.DRY_RUN)) {
+                    assertThat(NODE.received())
+                            .as("%s", operation)
+                            .singleElement()
+                            .asString()
+                            .containsPattern("/preview|/deletion|dry-run=true|\"dry_run\":true");
+                } else {
+                    assertThat(response.body()).as("%s", operation).contains("have a dry run");
+                    assertThat(NODE.changes()).isEmpty();
+                }
+            }
+        }
+    }
 
-@Test
-void honoursSelectorWithOtherSeparators() throws Exception {
-send("PUT policies/v/p", "{'pattern':'','definition':{},'apply_to':'quorum_queues'}");
+    @Test
+    void honoursSelectorWithOtherSeparators() throws Exception {
+        send("PUT policies/v/p", "{'pattern':'','definition':{},'apply_to':'quorum_queues'}");
 
-assertThat(NODE.changes().get(0).body()).contains("\"apply-to\":\"quorum_queues\"");
-}
+        assertThat(NODE.changes().get(0).body()).contains("\"apply-to\":\"quorum_queues\"");
+    }
 
-private HttpResponse<String> send(String request, String body) throws Exception {
-String[] parts = request.split(" ");
-return HTTP.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/" + parts[1]))
-.header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("guest", "pw", null))
-.header("Content-Type", "application/x-www-form-urlencoded")
-.method(parts[0], HttpRequest.BodyPublishers.ofString(Objects.requireNonNullElse(body, ""))).build(), HttpResponse.BodyHandlers.ofString());
-}
+    private HttpResponse<String> send(String request, String body) throws Exception {
+        String[] parts = request.split(" ");
+        return HTTP.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/" + parts[1]))
+                        .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("guest", "pw", null))
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .method(parts[0], HttpRequest.BodyPublishers.ofString(Objects.requireNonNullElse(body, "")))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
 }
