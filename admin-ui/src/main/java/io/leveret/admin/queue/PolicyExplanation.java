@@ -1,107 +1,59 @@
 package io.leveret.admin.queue;
 
-import static io.leveret.model.definition.PolicyPrecedence.ARGUMENT_PREFIX;
-
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.model.definition.PolicyPrecedence;
-import io.leveret.model.view.PolicyView;
+import io.leveret.model.view.PolicyReport;
+import io.leveret.model.view.PolicyReport.Setting;
 import io.leveret.model.view.QueueView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The effective value of each policy key of a queue, where it comes from, and why it applies. */
-final class PolicyExplanation {
-
-    private PolicyExplanation() {}
-
+/** The effective settings of a queue as its page shows them, and the matching policies that do not apply. */
+record PolicyExplanation(List<Row> rows, List<Skipped> skipped) {
     /**
      * A policy key and its effective value. {@code link} is empty if the value comes from a queue argument.
      *
-     * @param from the source, such as "policy ha", "operator policy cap" or "queue argument x-message-ttl"
+     * @param from the source, such as "policy ha", "operator policy cap" or "argument x-message-ttl"
      */
     record Row(String key, String value, String from, String link, String why) {}
 
-    static List<Row> of(QueueView queue, @Nullable PolicyView policy, @Nullable PolicyView operator) {
-        Map<String, Object> effective = Objects.requireNonNullElse(queue.effectivePolicy(), Map.of());
-        Set<String> keys = new TreeSet<>(effective.keySet());
-        queue.arguments().keySet().stream()
-                .filter(argument -> argument.startsWith(ARGUMENT_PREFIX))
-                .forEach(argument -> keys.add(argument.substring(ARGUMENT_PREFIX.length())));
+    record Skipped(String title, String link, String why) {}
+
+    static PolicyExplanation of(String vhost, PolicyReport report) {
+        return new PolicyExplanation(
+                report.settings().stream()
+                        .map(setting -> new Row(
+                                setting.key(),
+                                format(setting.value()),
+                                setting.source() + " " + setting.name(),
+                                link(setting.source(), vhost, setting.name()),
+                                setting.note()))
+                        .toList(),
+                report.policies().stream()
+                        .filter(match -> !match.applies())
+                        .map(match -> new Skipped(
+                                match.kind() + " " + match.name(),
+                                link(match.kind(), vhost, match.name()),
+                                match.reason()))
+                        .toList());
+    }
+
+    /** Lists keys and arguments side by side, for a node of release 1.2.0 or earlier, which sends no report. */
+    static PolicyExplanation withoutSources(QueueView queue) {
         List<Row> rows = new ArrayList<>();
-        for (String key : keys) {
-            Object policyValue = effective.get(key);
-            Object argumentValue = queue.arguments().get(ARGUMENT_PREFIX + key);
-            rows.add(
-                    PolicyPrecedence.isArgumentUsed(key, queue.arguments(), effective)
-                            ? fromArgument(key, argumentValue, policyValue)
-                            : fromPolicy(key, argumentValue, policyValue, policy, operator));
-        }
-        return rows;
+        Objects.requireNonNullElse(queue.effectivePolicy(), Map.<String, Object>of())
+                .forEach((key, value) -> rows.add(new Row(key, format(value), Setting.POLICY, "", "")));
+        queue.arguments().forEach((key, value) -> rows.add(new Row(key, format(value), Setting.ARGUMENT, "", "")));
+        return new PolicyExplanation(rows, List.of());
     }
 
-    private static Row fromArgument(String key, @Nullable Object argument, @Nullable Object policy) {
-        String reason = "";
-        if (policy != null) {
-            reason = "the policy asks for " + format(policy) + describe(PolicyPrecedence.ofArgument(key));
-        }
-        return new Row(key, format(argument), "queue argument " + ARGUMENT_PREFIX + key, "", reason);
-    }
-
-    private static Row fromPolicy(
-            String key,
-            @Nullable Object argument,
-            @Nullable Object value,
-            @Nullable PolicyView policy,
-            @Nullable PolicyView operator) {
-        Object operatorValue = operator == null ? null : operator.definition().get(key);
-        Object policyValue = policy == null ? null : policy.definition().get(key);
-        String reason = argument == null
+    private static String link(String kind, String vhost, String name) {
+        return kind.equals(Setting.ARGUMENT)
                 ? ""
-                : "the queue's argument asks for " + format(argument) + describe(PolicyPrecedence.ofArgument(key));
-        if (operator != null
-                && operatorValue != null
-                && Json.serialize(operatorValue).equals(Json.serialize(value))) {
-            if (policyValue != null && !Json.serialize(policyValue).equals(Json.serialize(value))) {
-                reason =
-                        "the policy asks for " + format(policyValue) + describe(PolicyPrecedence.ofOperatorPolicy(key));
-            }
-            return new Row(
-                    key,
-                    format(value),
-                    "operator policy " + operator.name(),
-                    Paths.editPolicy("operator-policies", operator.vhost(), operator.name()),
-                    reason);
-        }
-        if (policy == null) {
-            return new Row(key, format(value), "policy", "", reason);
-        }
-        if (operatorValue != null) {
-            reason = "the operator policy allows " + format(operatorValue)
-                    + describe(PolicyPrecedence.ofOperatorPolicy(key));
-        }
-        return new Row(
-                key,
-                format(value),
-                "policy " + policy.name(),
-                Paths.editPolicy("policies", policy.vhost(), policy.name()),
-                reason);
-    }
-
-    private static String describe(PolicyPrecedence.Rule rule) {
-        return switch (rule) {
-            case LOWER -> "; the smaller applies";
-            case MORE_REPLICAS -> "; the one with more replicas applies";
-            case OPERATOR_POLICY -> "; the operator policy has precedence";
-            case ARGUMENT -> "; the argument has precedence";
-            case HIGHER -> "; the larger applies";
-            case POLICY -> "; the policy has precedence";
-        };
+                : Paths.editPolicy(kind.equals(Setting.POLICY) ? "policies" : "operator-policies", vhost, name);
     }
 
     private static String format(@Nullable Object value) {

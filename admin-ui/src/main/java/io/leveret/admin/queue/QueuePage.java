@@ -38,7 +38,6 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.MessagePage;
-import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -46,7 +45,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -152,12 +150,11 @@ class QueuePage {
                         .map(badge ->
                                 new ReplicaRow(badge, row.safety().messagesOn().contains(badge.node())))
                         .toList());
-        model.addAttribute(
-                "effective",
-                PolicyExplanation.of(
-                        queue,
-                        findPolicy("policies", vhost, queue.policy()),
-                        findPolicy("operator-policies", vhost, queue.operatorPolicy())));
+        PolicyExplanation policies = queries.find(PolicyOperations.EXPLAIN_QUEUE.at(vhost, name))
+                .map(report -> PolicyExplanation.of(vhost, report))
+                .orElseGet(() -> PolicyExplanation.withoutSources(queue));
+        model.addAttribute("effective", policies.rows());
+        model.addAttribute("skippedPolicies", policies.skipped());
         model.addAttribute("bindings", queries.get(QueueOperations.BINDINGS.at(vhost, name)));
         model.addAttribute("consumers", ConsumerRow.of(queue.consumerDetails()));
         model.addAttribute("past", ObjectCharts.ofQueue(queries, frame, queue, chartHistory));
@@ -184,13 +181,6 @@ class QueuePage {
         } catch (BrokerUnavailableException e) {
             model.addAttribute("problem", "The messages cannot be read now. Reload the page to try again.");
         }
-    }
-
-    private @Nullable PolicyView findPolicy(String path, String vhost, @Nullable String name) {
-        return name == null
-                ? null
-                : queries.find(PolicyOperations.forPath(path).get.at(vhost, name))
-                        .orElse(null);
     }
 
     private void synchronise(String vhost, String name, String action, PageFrame frame, RedirectAttributes flash) {

@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -67,6 +68,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Name of a dummy global parameter that wraps the pause of a queue, which release 1.1.0 cannot decode. */
     private static final String PAUSE_WRAPPER = "with-pause";
 
+    /** Wraps an inheriting policy, with which release 1.2.0 would displace the mirroring policy below it. */
+    private static final String INHERIT_WRAPPER = "with-inherit";
+
     /** The changes that create and remove one definition. {@code remove} is null if it can only be replaced. */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
@@ -83,6 +87,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             if (compatible != null) {
                 changes.add(compatible);
                 changes.add(wrap(GRANT_WRAPPER, entry.put));
+            } else if (entry.put instanceof PutPolicy put
+                    && PolicyInheritance.inherits(put.policy().definition())) {
+                changes.add(wrap(INHERIT_WRAPPER, put));
             } else {
                 changes.add(entry.put instanceof PauseQueue ? wrap(PAUSE_WRAPPER, entry.put) : entry.put);
             }
@@ -99,7 +106,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
 
     private static DefinitionChange unwrap(DefinitionChange change) {
         return change instanceof PutGlobalParameter global
-                        && (global.name().equals(GRANT_WRAPPER) || global.name().equals(PAUSE_WRAPPER))
+                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER)
+                                .contains(global.name())
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
     }

@@ -8,6 +8,7 @@ import static io.leveret.model.api.Operation.put;
 
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.view.PolicyReport;
 import io.leveret.model.view.PolicyView;
 import java.util.List;
 
@@ -18,6 +19,12 @@ public final class PolicyOperations {
             new PolicyOperations("operator-policies", "operator policy", Tag.ADMINISTRATOR);
 
     public static final Operation<List<PolicyUsage>> USAGE = list("policies/usage", PolicyUsage.class);
+    public static final Operation<PolicyReport> EXPLAIN_QUEUE = get(
+                    "queues/{vhost}/{name}/policies", PolicyReport.class)
+            .forward(Tag.MANAGEMENT, "Explains which policies apply to a queue, and where each setting comes from");
+    public static final Operation<PolicyReport> EXPLAIN_EXCHANGE = get(
+                    "exchanges/{vhost}/{name}/policies", PolicyReport.class)
+            .forward(Tag.MANAGEMENT, "Explains which policies apply to an exchange, and where each setting comes from");
 
     public final Operation<List<PolicyView>> list;
     public final Operation<List<PolicyView>> listInVhost;

@@ -36,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  * on the order of their arguments, so changing these breaks format compatibility. Immutable.
  */
 public enum PolicyKey {
+    INHERIT(define(BOOLEAN, ApplyTo.ALL)
+            .doc(
+                    "Adds this policy's keys to those that would apply without it, instead of replacing them. Default: false.")
+            .error("{key} must be {type}, got {value}")
+            .flag("policy_inheritance", Trait.REQUIRES_FLAG)),
+
     HA_MODE(define(oneOf("all", "exactly", "nodes"), CLASSIC_QUEUES, TYPED, OPERATOR, AFFECTS_SAFETY)
             .doc("Keeps replicas on all nodes, on a number of nodes, or on listed nodes.")
             .invalid("{key} value")

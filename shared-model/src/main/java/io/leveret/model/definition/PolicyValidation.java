@@ -103,10 +103,11 @@ public final class PolicyValidation {
                 known.put(key, value);
             }
         });
+        boolean inherits = PolicyInheritance.inherits(definition);
         return checkValues(known, GENERAL)
-                .or(() -> isOperator ? Optional.empty() : checkRetryHasDelay(known))
+                .or(() -> (isOperator || inherits) ? Optional.empty() : checkRetryHasDelay(known))
                 .or(() -> checkRetryRange(known))
-                .or(() -> checkMirroring(known))
+                .or(() -> checkMirroring(known, inherits))
                 .or(() -> checkValues(known, FEDERATION))
                 .or(() -> checkSingleUpstream(known))
                 .or(() -> unknown.isEmpty()
@@ -148,8 +149,10 @@ public final class PolicyValidation {
                 .map(key -> key.formatError(definition.get(key)));
     }
 
-    private static Optional<String> checkMirroring(Map<PolicyKey, Object> definition) {
-        if (!definition.containsKey(PolicyKey.HA_MODE) && MIRRORING.stream().anyMatch(definition::containsKey)) {
+    private static Optional<String> checkMirroring(Map<PolicyKey, Object> definition, boolean inherits) {
+        // Inherited ha-mode and own ha-params might not fit together, which would end the mirroring.
+        List<PolicyKey> needingMode = inherits ? List.of(PolicyKey.HA_PARAMS) : MIRRORING;
+        if (!definition.containsKey(PolicyKey.HA_MODE) && needingMode.stream().anyMatch(definition::containsKey)) {
             return Optional.of(
                     "ha-mode must be specified to specify ha-params, ha-sync-mode or ha-promote-on-shutdown");
         }
@@ -197,7 +200,7 @@ public final class PolicyValidation {
                 : Optional.empty();
     }
 
-    /** An operator policy is exempt, because it may override the type of queues that have their own delays. */
+    /** Operator policies and inheriting policies are exempt, because the delays may come from elsewhere. */
     private static Optional<String> checkRetryHasDelay(Map<PolicyKey, Object> definition) {
         Object type = definition.getOrDefault(PolicyKey.DELAYED_RETRY_TYPE, DelayedRetry.DISABLED);
         return DelayedRetry.DISABLED.equals(type) || definition.containsKey(PolicyKey.DELAYED_RETRY_MIN)

@@ -40,8 +40,12 @@ class UpgradeIT {
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
 
-    private static final List<String> FLAGS_AFTER_1_2 =
-            List.of("atomic_deletion", "binary_routing_keys", "pending_dead_letters", "transactional_retry");
+    private static final List<String> FLAGS_AFTER_1_2 = List.of(
+            "atomic_deletion",
+            "binary_routing_keys",
+            "pending_dead_letters",
+            "policy_inheritance",
+            "transactional_retry");
     private static final List<String> FLAGS_AFTER_1_1 = concat(
             FLAGS_AFTER_1_2,
             "publish_linger",

@@ -71,7 +71,7 @@ public final class DelayQueue {
     }
 
     /** Returns whether the queue has {@link #MARKER_ARGUMENT}, which clients could also set in release 0.3.0. */
-    static boolean hasMarker(QueueDefinition queue) {
+    public static boolean hasMarker(QueueDefinition queue) {
         return Boolean.TRUE.equals(queue.arguments().get(MARKER_ARGUMENT));
     }
 }

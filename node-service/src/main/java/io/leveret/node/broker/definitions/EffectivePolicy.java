@@ -2,40 +2,66 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyPrecedence;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policy and the operator policy (at most one of each) of a queue or exchange, merged key by key.
+ * The policies and the operator policy of a queue or exchange, merged key by key.
  *
- * @param policy the name of the policy, or null
+ * @param policy the name of the top policy, or null
  * @param operatorPolicy the name of the operator policy, or null
  * @param definition the merged keys, sorted
  * @param mirroring the mirroring that the ha-* keys specify, or null if ha-mode is absent or unknown
+ * @param sources for each key, the name of the policy or operator policy whose value applies
  */
 public record EffectivePolicy(
         @Nullable String policy,
         @Nullable String operatorPolicy,
         Map<String, Object> definition,
-        @Nullable MirroringPolicy mirroring) {
+        @Nullable MirroringPolicy mirroring,
+        Map<String, String> sources) {
 
     /** No policy applies. */
-    public static final EffectivePolicy NONE = new EffectivePolicy(null, null, Map.of(), null);
+    public static final EffectivePolicy NONE = new EffectivePolicy(null, null, Map.of(), null, Map.of());
 
     /** Merges a policy and an operator policy. Either may be missing. */
     public static EffectivePolicy merge(@Nullable PolicyDefinition policy, @Nullable PolicyDefinition operatorPolicy) {
-        if (policy == null && operatorPolicy == null) {
+        return of(policy == null ? List.of() : List.of(policy), operatorPolicy);
+    }
+
+    /** Merges the applying policies, given from the top, and an operator policy. */
+    static EffectivePolicy of(List<PolicyDefinition> stack, @Nullable PolicyDefinition operatorPolicy) {
+        if (stack.isEmpty() && operatorPolicy == null) {
             return NONE;
         }
-        Map<String, Object> merged = PolicyPrecedence.merge(
-                policy == null ? Map.of() : policy.definition(),
-                operatorPolicy == null ? Map.of() : operatorPolicy.definition());
+        Map<String, PolicyDefinition> providers = PolicyInheritance.providers(stack);
+        Map<String, Object> combined = new HashMap<>();
+        providers.forEach((key, policy) -> combined.put(key, policy.definition().get(key)));
+        Map<String, Object> merged =
+                PolicyPrecedence.merge(combined, operatorPolicy == null ? Map.of() : operatorPolicy.definition());
+        Map<String, String> sources = new HashMap<>();
+        merged.forEach((key, value) -> {
+            boolean isFromPolicy = combined.containsKey(key) && Objects.equals(value, combined.get(key));
+            sources.put(
+                    key,
+                    Objects.requireNonNull(isFromPolicy ? providers.get(key) : operatorPolicy)
+                            .name());
+        });
         return new EffectivePolicy(
-                policy == null ? null : policy.name(),
+                stack.isEmpty() ? null : stack.get(0).name(),
                 operatorPolicy == null ? null : operatorPolicy.name(),
                 merged,
-                MirroringPolicy.of(merged));
+                MirroringPolicy.of(merged),
+                Map.copyOf(sources));
+    }
+
+    EffectivePolicy withMirroring(@Nullable MirroringPolicy replacement) {
+        return new EffectivePolicy(policy, operatorPolicy, definition, replacement, sources);
     }
 
     /** Returns the string value of a key such as {@code overflow}, or null if it is absent. */

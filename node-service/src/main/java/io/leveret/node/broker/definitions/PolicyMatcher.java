@@ -4,6 +4,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import java.nio.charset.StandardCharsets;
@@ -25,25 +26,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the policies that apply to the queues and exchanges of one vhost. If several match, the highest priority wins,
- * and ties go to the name that sorts first by code point. Patterns are compiled once, so reuse a matcher until the
- * vhost's policies change. Thread-safe.
+ * Finds the policies that apply to the queues and exchanges of one vhost. If several match, the highest priority is on
+ * top, then an inheriting policy, then the name that sorts first by code point. Patterns are compiled once, so reuse a
+ * matcher until the vhost's policies change. Thread-safe.
  */
 public final class PolicyMatcher {
     /** Orders the policies that match the same object, with the winner first. */
     public static final Comparator<PolicyDefinition> PRECEDENCE = Comparator.comparingInt(PolicyDefinition::priority)
             .reversed()
+            .thenComparing(policy -> !PolicyInheritance.inherits(policy.definition()))
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
+
+    /** Inheriting policies have exponentially many combinations. */
+    private static final int MAX_CACHED_COMBINATIONS = 10_000;
 
     private final Consumer<String> warnings;
     private final List<Compiled> policies;
     private final List<Compiled> operatorPolicies;
 
-    /** Caches each merged pair of policy and operator policy, so that all queues with that pair share one instance. */
+    /** Caches each merged combination of policies, so that all queues with that combination share one instance. */
     private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
 
-    private record PolicyNames(
-            @Nullable String policy, @Nullable String operatorPolicy) {}
+    private record PolicyNames(List<String> stack, @Nullable String operatorPolicy) {}
 
     /** Compiles the policies of one vhost. Unusable ones match nothing: see {@link PolicyDiagnostics}. */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
@@ -99,21 +103,15 @@ public final class PolicyMatcher {
     public EffectivePolicy forQueue(QueueDefinition queue) {
         QueueType type = queue.type();
         if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
-            return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
+            return EffectivePolicy.NONE.withMirroring(MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         // All releases must compute the same mirroring here, because it affects leader election.
         if (type.replicatesByMajority() || DelayQueue.hasMarker(queue)) {
             EffectivePolicy effective = resolve(queue.name().value(), compiled -> compiled.queueTypes.contains(type));
-            return new EffectivePolicy(
-                    effective.policy(),
-                    effective.operatorPolicy(),
-                    effective.definition(),
-                    MirroringPolicy.ofQuorumQueue(queue.arguments()));
+            return effective.withMirroring(MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         EffectivePolicy effective = forQueue(queue.name().value());
-        return queue.isExclusive() && effective.mirroring() != null
-                ? new EffectivePolicy(effective.policy(), effective.operatorPolicy(), effective.definition(), null)
-                : effective;
+        return queue.isExclusive() && effective.mirroring() != null ? effective.withMirroring(null) : effective;
     }
 
     /** Returns the policy for a non-exclusive classic queue with this name. */
@@ -125,7 +123,7 @@ public final class PolicyMatcher {
         return resolve(exchange, compiled -> compiled.policy.applyTo().coversExchanges());
     }
 
-    /** Returns all policies that match a queue. The first one applies. */
+    /** Returns all policies that match a queue, from the top. {@link PolicyInheritance#depth} of them apply. */
     public List<PolicyDefinition> matchingPolicies(QueueDefinition queue) {
         QueueType type = queue.type();
         if (type.ignoresPolicies()) {
@@ -142,20 +140,40 @@ public final class PolicyMatcher {
     }
 
     private EffectivePolicy resolve(String name, Predicate<Compiled> filter) {
-        PolicyDefinition policy = firstMatch(policies, name, filter);
-        PolicyDefinition operatorPolicy = firstMatch(operatorPolicies, name, filter);
-        PolicyNames names = new PolicyNames(
-                policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
-        return mergedPolicies.computeIfAbsent(names, ignored -> EffectivePolicy.merge(policy, operatorPolicy));
+        List<PolicyDefinition> stack = stackOf(policies, name, filter);
+        List<PolicyDefinition> operatorStack = stackOf(operatorPolicies, name, filter);
+        PolicyDefinition operatorPolicy = operatorStack.isEmpty() ? null : operatorStack.get(0);
+        List<String> names = new ArrayList<>(stack.size());
+        stack.forEach(policy -> names.add(policy.name()));
+        if (mergedPolicies.size() > MAX_CACHED_COMBINATIONS) {
+            mergedPolicies.clear();
+        }
+        return mergedPolicies.computeIfAbsent(
+                new PolicyNames(names, operatorPolicy == null ? null : operatorPolicy.name()),
+                ignored -> EffectivePolicy.of(stack, operatorPolicy));
     }
 
-    private @Nullable PolicyDefinition firstMatch(List<Compiled> sorted, String name, Predicate<Compiled> filter) {
+    /** Returns the matching policies from the top, down to the first that does not inherit. */
+    private List<PolicyDefinition> stackOf(List<Compiled> sorted, String name, Predicate<Compiled> filter) {
+        List<PolicyDefinition> stack = new ArrayList<>();
         for (Compiled compiled : sorted) {
             if (filter.test(compiled) && matches(compiled, name)) {
-                return compiled.policy;
+                stack.add(compiled.policy);
+                if (!PolicyInheritance.inherits(compiled.policy.definition())) {
+                    break;
+                }
             }
         }
-        return null;
+        return stack;
+    }
+
+    /** Returns the policies whose pattern matches a name, from the top, even if they are for other kinds of objects. */
+    public List<PolicyDefinition> matchingPatterns(String name, boolean isOperator) {
+        return (isOperator ? operatorPolicies : policies)
+                .stream()
+                        .filter(compiled -> matches(compiled, name))
+                        .map(Compiled::policy)
+                        .toList();
     }
 
     private boolean matches(Compiled compiled, String name) {

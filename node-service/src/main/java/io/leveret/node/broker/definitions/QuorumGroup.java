@@ -11,10 +11,6 @@ import io.leveret.model.definition.MirroringPolicy;
 public record QuorumGroup(int size, int minInSync) {
     /** Returns the given policy of a quorum queue, with this group's size. */
     EffectivePolicy applyTo(EffectivePolicy policy) {
-        return new EffectivePolicy(
-                policy.policy(),
-                policy.operatorPolicy(),
-                policy.definition(),
-                MirroringPolicy.ofQuorumQueue(size, minInSync));
+        return policy.withMirroring(MirroringPolicy.ofQuorumQueue(size, minInSync));
     }
 }

@@ -6,6 +6,7 @@ import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
@@ -157,7 +158,7 @@ final class ImportNotes {
             for (PolicyDefinition policy : matching) {
                 matchedPolicies.add(policy.name());
                 PolicyDefinition winner = matching.get(0);
-                if (!policy.equals(winner) && policy.priority() == winner.priority()) {
+                if (!policy.equals(winner) && PolicyInheritance.isTie(policy, winner)) {
                     ties.computeIfAbsent(policy.name(), name -> describeTie(winner, policy, queue, matcher));
                     ties.computeIfAbsent(winner.name(), name -> describeTie(winner, policy, queue, matcher));
                 }

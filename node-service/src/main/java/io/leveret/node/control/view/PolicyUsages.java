@@ -3,6 +3,7 @@ package io.leveret.node.control.view;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Counts, for each policy of a vhost, the queues that it matches and those on which it wins. Deterministic. */
+/** Counts, for each policy of a vhost, the queues that it matches and those to which it applies. Deterministic. */
 public final class PolicyUsages {
     private final Map<String, PolicyDefinition> policies;
 
@@ -44,10 +45,14 @@ public final class PolicyUsages {
             }
             int queues = entry.getValue();
             matched += queues;
-            applied += rank == 0 ? queues : 0;
+            applied += rank
+                            < PolicyInheritance.depth(
+                                    names.stream().map(policies::get).toList())
+                    ? queues
+                    : 0;
             for (int i = 0; i < names.size(); i++) {
                 String other = names.get(i);
-                if (i != rank && Objects.requireNonNull(policies.get(other)).priority() == policy.priority()) {
+                if (i != rank && PolicyInheritance.isTie(Objects.requireNonNull(policies.get(other)), policy)) {
                     PolicyTie existing = ties.get(other);
                     ties.put(
                             other,

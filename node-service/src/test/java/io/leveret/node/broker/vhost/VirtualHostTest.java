@@ -100,7 +100,8 @@ class VirtualHostTest extends VhostFixture {
     void copiesNeverBecomeDeadLetters() {
         declare(QueueKind.STANDBY_NAME);
         QueueDefinition copies = definitions.image().queue(new QueueName(ROOT, QueueKind.STANDBY_NAME));
-        EffectivePolicy forAll = new EffectivePolicy("all", null, Map.of("dead-letter-exchange", "dead"), null);
+        EffectivePolicy forAll =
+                new EffectivePolicy("all", null, Map.of("dead-letter-exchange", "dead"), null, Map.of());
         assertThat(DeadLetterTarget.of(copies, forAll)).isNull();
     }
 

@@ -6,9 +6,11 @@ import io.leveret.model.VhostName;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -22,6 +24,8 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.PolicyReports;
 import io.leveret.node.control.view.PolicyUsages;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +48,9 @@ public final class PolicyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add(PolicyOperations.USAGE, this::usage);
+        routes.add(PolicyOperations.USAGE, this::usage)
+                .add(PolicyOperations.EXPLAIN_QUEUE, this::explainQueue)
+                .add(PolicyOperations.EXPLAIN_EXCHANGE, this::explainExchange);
         addPolicyRoutes(routes, PolicyOperations.POLICIES, DefinitionsImage::policies, false);
         addPolicyRoutes(routes, PolicyOperations.OPERATOR, DefinitionsImage::operatorPolicies, true);
     }
@@ -75,6 +81,24 @@ public final class PolicyResource {
                         request -> resources.submitAndRespond(request, deleteChange(request, isOperator)))
                 .add(operations.preview, request -> preview(request, isOperator))
                 .add(operations.previewDeletion, request -> previewDeletion(request, isOperator));
+    }
+
+    private HandlerResponse explainQueue(ControlRequest request) {
+        ClusterImage image = resources.requireVhost(request.vhost());
+        QueueDefinition queue = image.definitions().queue(QueueResource.name(request));
+        if (queue == null) {
+            throw ControlApiException.notFound();
+        }
+        return HandlerResponse.ok(PolicyReports.of(ClusterView.policyMatcher(image, request.vhost()), queue));
+    }
+
+    private HandlerResponse explainExchange(ControlRequest request) {
+        ClusterImage image = resources.requireVhost(request.vhost());
+        ExchangeDefinition exchange = image.definitions().exchange(ExchangeResource.name(request));
+        if (exchange == null) {
+            throw ControlApiException.notFound();
+        }
+        return HandlerResponse.ok(PolicyReports.of(ClusterView.policyMatcher(image, request.vhost()), exchange));
     }
 
     /** Returns a policy's JSON form for a definitions export, without the error field that the API adds. */

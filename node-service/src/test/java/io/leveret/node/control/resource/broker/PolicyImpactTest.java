@@ -16,8 +16,8 @@ class PolicyImpactTest {
     private static boolean mayDropMessages(Map<String, Object> oldPolicy, Map<String, Object> newPolicy) {
         QueueDefinition queue =
                 new QueueDefinition(new QueueName(new VhostName("/"), "q"), true, false, false, Map.of());
-        EffectivePolicy before = new EffectivePolicy("p", null, oldPolicy, null);
-        EffectivePolicy after = new EffectivePolicy("p", null, newPolicy, null);
+        EffectivePolicy before = new EffectivePolicy("p", null, oldPolicy, null, Map.of());
+        EffectivePolicy after = new EffectivePolicy("p", null, newPolicy, null, Map.of());
         return PolicyImpact.of(queue, before, after).mayDropMessages(10, 1000);
     }
 

@@ -1,0 +1,66 @@
+package io.leveret.model.definition;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Combines policies that have {@code inherit}. Leader elections depend on the result, so changing these rules breaks
+ * format compatibility. Deterministic.
+ */
+public final class PolicyInheritance {
+    private PolicyInheritance() {}
+
+    public static boolean inherits(Map<String, ?> definition) {
+        return Boolean.TRUE.equals(definition.get(PolicyKey.INHERIT.key()));
+    }
+
+    /** Returns how many of the matching policies apply, given them from the top: all down to the first plain one. */
+    public static int depth(List<PolicyDefinition> matching) {
+        int inheriting = (int) matching.stream()
+                .takeWhile(policy -> inherits(policy.definition()))
+                .count();
+        return Math.min(matching.size(), inheriting + 1);
+    }
+
+    /** Returns the policy that provides each key, given the applying policies from the top. Omits {@code inherit}. */
+    public static Map<String, PolicyDefinition> providers(List<PolicyDefinition> stack) {
+        Map<String, PolicyDefinition> providers = new TreeMap<>();
+        for (int i = stack.size() - 1; i >= 0; i--) {
+            PolicyDefinition policy = stack.get(i);
+            for (String name : policy.definition().keySet()) {
+                PolicyKey key = PolicyKey.of(name);
+                if (key != null) {
+                    displacedBy(key).forEach(displaced -> providers.remove(displaced.key()));
+                }
+            }
+            policy.definition().keySet().forEach(name -> providers.put(name, policy));
+        }
+        providers.remove(PolicyKey.INHERIT.key());
+        return providers;
+    }
+
+    /** Whether only their names decide between two policies that match the same object. */
+    public static boolean isTie(PolicyDefinition first, PolicyDefinition second) {
+        if (first.priority() != second.priority() || inherits(first.definition()) != inherits(second.definition())) {
+            return false;
+        }
+        return !inherits(first.definition())
+                || !providers(List.of(first, second)).equals(providers(List.of(second, first)));
+    }
+
+    /** Returns the keys that are not inherited beside this one, because they belong to the value that it overrides. */
+    private static List<PolicyKey> displacedBy(PolicyKey key) {
+        return switch (key) {
+            case HA_MODE -> List.of(PolicyKey.HA_PARAMS);
+            case DEAD_LETTER_EXCHANGE -> List.of(PolicyKey.DEAD_LETTER_ROUTING_KEY);
+            case DELAYED_RETRY_MIN -> List.of(PolicyKey.DELAYED_RETRY_MAX, PolicyKey.DELAYED_RETRY_MULTIPLIER);
+            case FEDERATION_UPSTREAM, FEDERATION_UPSTREAM_SET, FEDERATION_UPSTREAM_PATTERN ->
+                List.of(
+                        PolicyKey.FEDERATION_UPSTREAM,
+                        PolicyKey.FEDERATION_UPSTREAM_SET,
+                        PolicyKey.FEDERATION_UPSTREAM_PATTERN);
+            default -> List.of();
+        };
+    }
+}
