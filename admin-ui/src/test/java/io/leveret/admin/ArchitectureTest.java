@@ -31,7 +31,6 @@ class ArchitectureTest {
             "queue",
             "limit",
             "policy",
-            "parameter",
             "shovel",
             "federation",
             "migration",

@@ -10,7 +10,6 @@ import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.NodeOperations;
-import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.MemoryParts;
 import io.leveret.model.view.NodeView;
@@ -48,24 +47,20 @@ class NodeApi {
         return ListQuery.selectColumns(
                 request,
                 toJson(
-                        find(SampleWindows.of(request, NodeOperations.GET.at(name))),
+                        queries.get(SampleWindows.of(request, NodeOperations.GET.at(name))),
                         "true".equals(request.getParameter("memory"))));
     }
 
     @GetMapping("/nodes/{name}/memory")
     Object memory(@PathVariable String name) {
-        Map<String, Object> memory = find(NodeOperations.GET.at(name)).memory();
+        Map<String, Object> memory = queries.get(NodeOperations.GET.at(name)).memory();
         return Map.of("memory", memory == null ? "not_available" : MemoryParts.completed(memory));
     }
 
     @GetMapping("/nodes/{name}/memory/relative")
     Object relativeMemory(@PathVariable String name) {
-        Map<String, Object> memory = find(NodeOperations.GET.at(name)).memory();
+        Map<String, Object> memory = queries.get(NodeOperations.GET.at(name)).memory();
         return Map.of("memory", memory == null ? "not_available" : MemoryParts.percentages(memory));
-    }
-
-    private NodeView find(Call<NodeView> call) {
-        return ApiException.orNotFound(queries.find(call));
     }
 
     /** Converts a node to the JSON that HTTP API clients expect, with the counters as top-level fields. */

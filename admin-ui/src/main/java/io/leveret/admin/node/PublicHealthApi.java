@@ -5,9 +5,11 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiRequests;
 import io.leveret.admin.web.text.Json;
-import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.Operation;
 import io.leveret.model.api.Operation.Call;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,35 +32,24 @@ class PublicHealthApi {
 
     private final BrokerQueries queries;
     private final String localNode;
-    private final Map<String, CoalescedCheck> checks = new ConcurrentHashMap<>();
+    private final Map<Operation<?>, CoalescedCheck> checks = new ConcurrentHashMap<>();
 
     PublicHealthApi(BrokerQueries queries, @Value("${leveret.own-node:}") String localNode) {
         this.queries = queries;
         this.localNode = localNode;
     }
 
-    @GetMapping(path = "/health/checks/is-in-service", params = NO_NODE)
-    ResponseEntity<Object> inService() {
-        return run("is-in-service");
-    }
-
-    @GetMapping(path = "/health/checks/below-node-connection-limit", params = NO_NODE)
-    ResponseEntity<Object> belowConnectionLimit() {
-        return run("below-node-connection-limit");
-    }
-
-    @GetMapping(path = "/health/checks/ready-to-serve-clients", params = NO_NODE)
-    ResponseEntity<Object> readyToServe() {
-        return run("ready-to-serve-clients");
-    }
-
-    @GetMapping(path = "/health/checks/reached-target-cluster-size", params = NO_NODE)
-    ResponseEntity<Object> reachedTargetSize() {
-        return run("reached-target-cluster-size");
-    }
-
-    private ResponseEntity<Object> run(String name) {
-        return checks.computeIfAbsent(name, CoalescedCheck::new).run();
+    @GetMapping(
+            path = {
+                "/health/checks/is-in-service",
+                "/health/checks/below-node-connection-limit",
+                "/health/checks/ready-to-serve-clients",
+                "/health/checks/reached-target-cluster-size"
+            },
+            params = NO_NODE)
+    ResponseEntity<Object> run(HttpServletRequest request) {
+        return checks.computeIfAbsent(ApiRequests.call(request).operation(), CoalescedCheck::new)
+                .run();
     }
 
     /** Lets concurrent callers share one request to the node, so that they cannot exhaust its threads. */
@@ -67,8 +58,8 @@ class PublicHealthApi {
         private final AtomicLong completed = new AtomicLong();
         private ResponseEntity<Object> latest = UNAVAILABLE;
 
-        CoalescedCheck(String name) {
-            this.call = HealthOperations.CHECK.at(name);
+        CoalescedCheck(Operation<?> operation) {
+            this.call = operation.at();
         }
 
         ResponseEntity<Object> run() {

@@ -35,7 +35,7 @@ class DiagnosisApi {
     @GetMapping("/diagnoses/{vhost}")
     DiagnosisList inVhost(@PathVariable String vhost, @RequestParam(required = false) @Nullable String limit) {
         // An empty list for a misspelt vhost would look healthy.
-        ApiException.orNotFound(queries.find(VhostOperations.GET.at(vhost).withoutStats()));
+        queries.get(VhostOperations.GET.at(vhost).withoutStats());
         return queueList.diagnoses(query(Set.of(vhost), limit));
     }
 

@@ -10,7 +10,6 @@ import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
-import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.MessageOperations;
 import io.leveret.model.api.Operation.Call;
@@ -141,7 +140,8 @@ class QueueApi {
             return query.pageByNames(keys, page -> toResponse(queueList.rows(page), request));
         }
         List<QueueView> queues = queries.get(SampleWindows.of(request, withStats(request, call)));
-        return query.apply(toResponse(VhostFilter.filter(queues, QueueView::vhost, vhostFilter), request));
+        return query.apply(toResponse(
+                queues.stream().filter(queue -> vhostFilter.test(queue.vhost())).toList(), request));
     }
 
     /** Returns the keys of the queues in the matching vhosts, in the same order as the full list. */

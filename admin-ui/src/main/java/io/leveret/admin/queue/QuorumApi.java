@@ -26,8 +26,7 @@ class QuorumApi {
 
     @GetMapping("/queues/quorum/{vhost}/{name}/status")
     ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
-        QueueView queue = ApiException.orNotFound(
-                queries.find(QueueOperations.GET.at(vhost, name).withoutStats()));
+        QueueView queue = queries.get(QueueOperations.GET.at(vhost, name).withoutStats());
         ReplicationView replication = queue.replication();
         if (replication == null || !QueueType.of(queue.type()).replicatesByMajority()) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));

@@ -25,9 +25,10 @@ class ShovelApi {
 
     @GetMapping("/shovels/vhost/{vhost}/{name}")
     Object shovel(@PathVariable String vhost, @PathVariable String name) {
-        return ApiException.orNotFound(queries.get(BridgeOperations.SHOVELS_IN_VHOST.at(vhost)).stream()
+        return queries.get(BridgeOperations.SHOVELS_IN_VHOST.at(vhost)).stream()
                 .filter(shovel -> shovel.name().equals(name))
-                .findFirst());
+                .findFirst()
+                .orElseThrow(ApiException::notFound);
     }
 
     @DeleteMapping("/shovels/vhost/{vhost}/{name}")

@@ -12,13 +12,13 @@ class PolicyExplanationTest extends AdminTest {
     @Test
     void queuePageLinksSourcesAndSkippedPolicies() throws Exception {
         NODE.shows(
-                "/queues/%2F/new/policies",
+                "/queues/%2F/orders.new/policies",
                 new PolicyReport(
                         List.of(new PolicyReport.Setting("max-length", 5, "operator policy", "cap", "")),
                         List.of(new PolicyReport.Match("<b>", "policy", 0, false, "its apply-to is exchanges"))));
 
         assertThat(PageClient.loggedIn(port, "guest", "pw")
-                        .get("/queues/%2F/new")
+                        .get("/queues/%2F/orders.new")
                         .body())
                 .contains(">operator policy cap</a>", ">policy &lt;b&gt;</a> matches", "its apply-to is exchanges");
     }

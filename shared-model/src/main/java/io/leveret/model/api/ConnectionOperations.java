@@ -12,10 +12,10 @@ import java.util.List;
 /** Operations on connections, channels and consumers. */
 public final class ConnectionOperations {
     public static final Operation<List<ConnectionView>> LIST = list("connections", ConnectionView.class)
-            .expose(Tag.MANAGEMENT, "Lists all connections")
+            .forward(Tag.MANAGEMENT, "Lists all connections")
             .accepts(Query.PAGED, Query.SAMPLES);
     public static final Operation<ConnectionView> GET = get("connections/{name}", ConnectionView.class)
-            .expose(Tag.MANAGEMENT, "One connection")
+            .forward(Tag.MANAGEMENT, "One connection")
             .accepts(Query.COLUMNS, Query.SAMPLES);
     public static final Operation<Void> CLOSE = delete("connections/{name}")
             .expose(Tag.MANAGEMENT, "Closes a connection, with the reason in the header X-Reason")
@@ -31,16 +31,16 @@ public final class ConnectionOperations {
             .refusesIgnored("vhost", "node")
             .expose(Tag.MANAGEMENT, "Closes the connections of a user");
     public static final Operation<List<ChannelView>> CHANNELS = list("channels", ChannelView.class)
-            .expose(Tag.MANAGEMENT, "Lists all channels")
+            .forward(Tag.MANAGEMENT, "Lists all channels")
             .accepts(Query.PAGED, Query.SAMPLES);
     public static final Operation<ChannelView> CHANNEL = get("channels/{name}", ChannelView.class)
-            .expose(Tag.MANAGEMENT, "One channel, with its consumers")
+            .forward(Tag.MANAGEMENT, "One channel, with its consumers")
             .accepts(Query.COLUMNS, Query.SAMPLES);
     public static final Operation<List<ConsumerView>> CONSUMERS = list("consumers", ConsumerView.class)
-            .expose(Tag.MANAGEMENT, "Lists all consumers")
+            .forward(Tag.MANAGEMENT, "Lists all consumers")
             .accepts(Query.PAGED);
     public static final Operation<List<ConsumerView>> CONSUMERS_IN_VHOST = list("consumers/{vhost}", ConsumerView.class)
-            .expose(Tag.MANAGEMENT, "Lists the consumers of a vhost")
+            .forward(Tag.MANAGEMENT, "Lists the consumers of a vhost")
             .accepts(Query.PAGED);
 
     private ConnectionOperations() {}

@@ -13,17 +13,17 @@ import java.util.List;
 /** Operations on runtime parameters and global parameters. */
 public final class ParameterOperations {
     public static final Operation<List<ParameterView>> LIST = list("parameters", ParameterView.class)
-            .expose(Tag.POLICYMAKER, "Lists all parameters")
+            .forward(Tag.POLICYMAKER, "Lists all parameters")
             .accepts(Query.PAGED);
     public static final Operation<List<ParameterView>> LIST_OF_COMPONENT = list(
                     "parameters/{component}", ParameterView.class)
-            .expose(Tag.POLICYMAKER, "Lists the parameters of a component, such as shovel")
+            .forward(Tag.POLICYMAKER, "Lists the parameters of a component, such as shovel")
             .accepts(Query.PAGED);
     public static final Operation<List<ParameterView>> LIST_IN_VHOST = list(
                     "parameters/{component}/{vhost}", ParameterView.class)
-            .expose(Tag.POLICYMAKER, "Lists them in one vhost");
+            .forward(Tag.POLICYMAKER, "Lists them in one vhost");
     public static final Operation<ParameterView> GET =
-            get("parameters/{component}/{vhost}/{name}", ParameterView.class).expose(Tag.POLICYMAKER, "One parameter");
+            get("parameters/{component}/{vhost}/{name}", ParameterView.class).forward(Tag.POLICYMAKER, "One parameter");
     public static final Operation<Void> SET = put("parameters/{component}/{vhost}/{name}", Value.class)
             .requires("value")
             .forward(Tag.POLICYMAKER, "Sets a parameter")

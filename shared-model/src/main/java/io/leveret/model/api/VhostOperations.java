@@ -19,7 +19,7 @@ import java.util.List;
 /** Operations on vhosts and their limits. */
 public final class VhostOperations {
     public static final Operation<List<VhostView>> LIST = list("vhosts", VhostView.class)
-            .expose(Tag.MANAGEMENT, "Lists the vhosts")
+            .forward(Tag.MANAGEMENT, "Lists the vhosts")
             .accepts(Query.PAGED, Query.SAMPLES);
     public static final Operation<VhostView> GET = get("vhosts/{vhost}", VhostView.class)
             .forward(Tag.MANAGEMENT, "One vhost")
@@ -41,10 +41,10 @@ public final class VhostOperations {
             .expose(Tag.ADMINISTRATOR, "Checks that the node runs; vhosts never stop by themselves");
     public static final Operation<List<ConnectionView>> CONNECTIONS = list(
                     "vhosts/{vhost}/connections", ConnectionView.class)
-            .expose(Tag.MANAGEMENT, "Lists the connections of a vhost")
+            .forward(Tag.MANAGEMENT, "Lists the connections of a vhost")
             .accepts(Query.PAGED, Query.SAMPLES);
     public static final Operation<List<ChannelView>> CHANNELS = list("vhosts/{vhost}/channels", ChannelView.class)
-            .expose(Tag.MANAGEMENT, "Lists the channels of a vhost")
+            .forward(Tag.MANAGEMENT, "Lists the channels of a vhost")
             .accepts(Query.PAGED, Query.SAMPLES);
     public static final Operation<List<PermissionView>> PERMISSIONS = list(
                     "vhosts/{vhost}/permissions", PermissionView.class)

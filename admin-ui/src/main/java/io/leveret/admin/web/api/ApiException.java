@@ -2,7 +2,6 @@ package io.leveret.admin.web.api;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** Thrown when an HTTP API request is rejected in this process, rather than by a broker node. */
 public final class ApiException extends RuntimeException {
@@ -25,11 +24,6 @@ public final class ApiException extends RuntimeException {
 
     public static ApiException notFound() {
         return new ApiException(404, "Object Not Found", "Not Found");
-    }
-
-    /** Returns the value, or throws a 404 error if it is absent. */
-    public static <T> T orNotFound(Optional<T> value) {
-        return value.orElseThrow(ApiException::notFound);
     }
 
     public ApiException withHeader(String name, String value) {

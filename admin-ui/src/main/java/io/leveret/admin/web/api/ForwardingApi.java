@@ -5,7 +5,6 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Query;
-import io.leveret.model.view.VhostScoped;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import org.springframework.core.convert.ConversionException;
@@ -73,13 +72,11 @@ class ForwardingApi {
             return ApiResponses.of(commands.apply(call));
         }
         List<Query> query = call.operation().query();
-        Object response = queries.get(call);
+        Object response = Visibility.require(queries.get(call), user);
         if (!(response instanceof List<?> all)) {
             return query.contains(Query.COLUMNS) ? ListQuery.selectColumns(request, response) : response;
         }
-        List<?> visible = all.stream()
-                .filter(element -> !(element instanceof VhostScoped scoped) || user.maySee(scoped.vhost()))
-                .toList();
+        List<?> visible = Visibility.filter(all, user);
         if (query.contains(Query.PAGED)) {
             return ListQuery.of(request).apply(visible);
         }

@@ -269,12 +269,14 @@ class ApiTest extends AdminTest {
     }
 
     @Test
-    void vhostsAreLookedUpWithoutStatistics() throws Exception {
+    void connectionsOfVhostTakeOneRequestAndAreFilteredByUser() throws Exception {
+        NODE.shows(
+                "/vhosts/%2F/connections", List.of(Samples.connection("c1", "guest"), Samples.connection("c2", "mgt")));
         assertThat(get("/api/vhosts/%2F/connections?columns=name", "guest:pw").body())
                 .isEqualTo("[{\"name\":\"c1\"},{\"name\":\"c2\"}]");
-        assertThat(NODE.received())
-                .extracting(FakeNode.Received::target)
-                .containsExactly("/vhosts/%2F?disable_stats=true", "/connections");
+        assertThat(NODE.received()).extracting(FakeNode.Received::target).containsExactly("/vhosts/%2F/connections");
+        assertThat(get("/api/vhosts/%2F/connections?columns=name", "mgt:pw").body())
+                .isEqualTo("[{\"name\":\"c2\"}]");
     }
 
     @Test

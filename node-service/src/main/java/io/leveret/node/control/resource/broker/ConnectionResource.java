@@ -89,7 +89,7 @@ public final class ConnectionResource {
 
     private HandlerResponse connectionsOfVhost(ControlRequest request) {
         resources.requireVhost(request.vhost());
-        return HandlerResponse.ok(connections(Selection.ALL).stream()
+        return HandlerResponse.ok(listWithSamples(request, this::connections).stream()
                 .filter(connection -> connection.vhost().equals(request.pathParam("vhost")))
                 .toList());
     }
@@ -192,7 +192,7 @@ public final class ConnectionResource {
 
     private HandlerResponse channelsOfVhost(ControlRequest request) {
         resources.requireVhost(request.vhost());
-        return HandlerResponse.ok(channels(Selection.ALL).stream()
+        return HandlerResponse.ok(listWithSamples(request, this::channels).stream()
                 .filter(channel -> channel.vhost().equals(request.pathParam("vhost")))
                 .toList());
     }
