@@ -12,14 +12,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conditions that a message must all meet. Comparisons are case-sensitive. The values may be message content, so they
- * appear neither in errors nor in {@link #toString}.
+ * Conditions that a message must all meet. Comparisons are case-sensitive.
+ *
+ * <p>The values may be message content, so they appear neither in errors nor in {@link #toString}.
  *
  * @param text a substring of the body, the routing key or the properties
  * @param body a substring of the body
  * @param header {@code NAME} for a header that is present, or {@code NAME=VALUE}
  * @param routingKey the routing key, or one that a dead letter had in its source queue
- * @param reason one of {@link DeadLetterView#REASONS}
+ * @param messageId the message's {@code message_id} property
+ * @param reason why it was dead-lettered: one of {@link DeadLetterView#REASONS}
  * @param sourceQueue the queue that dead-lettered the message
  * @param state one of {@link BrowsedMessage#STATES}
  */

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to move or delete messages of a queue. Without {@code ids} and {@code filter}, it takes the ready messages.
  *
- * @param action one of {@link #ACTIONS}
+ * @param action one of {@link #ACTIONS}. A requeue returns each dead letter to its source queue
  * @param destination a queue of the same vhost
  * @param count the maximum number of messages to move; null for all that qualify at the start
- * @param ids the ids of the messages to move, from the message browser
+ * @param ids the ids of up to {@link #MAX_IDS} messages, from the message browser. An explicit null is refused
+ * @param filter selects the messages by their content or state
  * @param rate the maximum number of messages per second
  * @param isDryRun whether the move only counts what it would do
  */

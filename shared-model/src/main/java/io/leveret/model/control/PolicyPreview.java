@@ -46,7 +46,14 @@ public record PolicyPreview(
         List<PolicyTie> ties,
         List<QueueChange> queues) {
 
-    /** The nodes with a replica of one queue before and after the change, leader first. */
+    /**
+     * The nodes with a replica of one queue before and after the change.
+     *
+     * @param name the queue's name
+     * @param policy the policy that would apply, if any
+     * @param before the nodes before the change, leader first
+     * @param after the nodes after the change, leader first
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record QueueChange(String name, @Nullable String policy, List<String> before, List<String> after) {}
 }

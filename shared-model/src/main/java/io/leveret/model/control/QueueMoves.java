@@ -1,4 +1,10 @@
 package io.leveret.model.control;
 
-/** An entry of a {@link RebalancePlan}: how many leaders or replicas would move from one node to another. */
+/**
+ * The leaders or replicas that a rebalance would move from one node to another.
+ *
+ * @param from the node that has them
+ * @param to the node that would get them
+ * @param queues the number of queues
+ */
 public record QueueMoves(String from, String to, int queues) {}

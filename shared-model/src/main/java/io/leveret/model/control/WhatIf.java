@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A forecast of the state of the queues if the given nodes were lost or stopped. It includes problems that already
  * exist.
  *
+ * @param nodes the nodes that would be lost or stopped
  * @param hasMajority whether a connected majority of the voting nodes would remain; if not, every queue stops
  * @param isSafe whether a majority is left, every queue continues with all its messages, and no network problem remains
  * @param effects the effects that apply to at least one queue, worst first
@@ -73,8 +74,10 @@ public record WhatIf(
     /**
      * The queues that share one effect.
      *
-     * @param effect the lower-case name of an {@link Effect}; a string, so that later releases can add effects
-     * @param summary such as "3 queues would stop until a node returns"
+     * @param effect one of {@link Effect}; later releases may add effects
+     * @param isHarmful whether the queues would lack messages, stop or nack publishes
+     * @param count the number of queues
+     * @param summary a phrase for people, such as {@code 3 queues would stop until a node returns}
      * @param queues the first {@link #NAMED_MAX} queues
      */
     public record Affected(
@@ -98,7 +101,14 @@ public record WhatIf(
         }
     }
 
-    /** A queue, its predicted leader (if any), and the offline nodes that may hold messages the leader lacks. */
+    /**
+     * A queue in a forecast.
+     *
+     * @param vhost the name of the vhost
+     * @param name the queue's name
+     * @param leader the node of its predicted leader, if any
+     * @param messagesOn the offline nodes that may hold messages which the leader lacks
+     */
     public record AffectedQueue(
             String vhost,
             String name,

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 /**
  * The queues of one vhost on which an event had the same effect.
  *
- * @param effect the lower-case name of an {@link Effect}; later releases may add more
- * @param vhost empty if this set sums up the vhosts that did not fit into the timeline entry
+ * @param effect one of {@link Effect}; later releases may add more
+ * @param vhost the queues' vhost; empty if this set sums up the vhosts that did not fit into the timeline entry
+ * @param count the number of queues
  * @param names the first few queue names
  */
 public record QueueSet(String effect, String vhost, int count, List<String> names) {

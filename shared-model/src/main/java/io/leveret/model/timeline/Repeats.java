@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param count the number of entries, including the newest
  * @param objects the number of different objects that they concern
  * @param since the time of the earliest, in ISO 8601
- * @param until the time of the latest
+ * @param until the time of the latest, in ISO 8601
  */
 public record Repeats(int count, int objects, String since, String until) {
     /** Returns a phrase such as "250 times between 2026-03-12 09:14:03 and 09:20:11", in UTC. */

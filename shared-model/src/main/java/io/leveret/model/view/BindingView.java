@@ -10,9 +10,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A binding. {@code source} is empty for the default exchange.
+ * A binding.
  *
+ * @param source the source exchange; empty for the default exchange
+ * @param vhost the name of the vhost
+ * @param destination the name of the destination queue or exchange
  * @param destinationType {@code queue} or {@code exchange}
+ * @param routingKey the binding key
+ * @param arguments the binding's arguments
  * @param propertiesKey identifies the binding among those with the same source and destination. It is the form-encoded
  *     routing key, followed by {@code ~} and a hash of the arguments if there are any; just {@code ~} if there is
  *     neither

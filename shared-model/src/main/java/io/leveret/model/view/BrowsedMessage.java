@@ -10,9 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id identifies the message while it is in this queue, also after a leader change; opaque and safe in URLs
  * @param position the number of older messages in the queue
+ * @param state one of {@link #STATES}
+ * @param isRedelivered whether it may have been delivered before
  * @param deliveryCount how often consumers have returned it; 0 in a queue that does not count
- * @param dueAtMillis when a retrying or delayed message is due
- * @param content null if the message cannot be read from disk
+ * @param dueAtMillis when a retrying or delayed message is due, in milliseconds since the epoch
+ * @param expiresAtMillis when its TTL ends, in milliseconds since the epoch
+ * @param payloadBytes the size of the whole body in bytes
+ * @param content the message as published; absent if it cannot be read from disk
+ * @param deadLetter why it was dead-lettered; absent for other messages
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BrowsedMessage(

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the connection that owns a channel or an exclusive queue.
  *
+ * @param name the connection's name
+ * @param peerHost the client's address
+ * @param peerPort the client's port
  * @param clientName the name that the client gave its connection, sanitized; absent if it gave none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

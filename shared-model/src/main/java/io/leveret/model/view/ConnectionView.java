@@ -8,12 +8,40 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client connection. Its statistics are briefly absent after it opens.
  *
+ * @param name the addresses of both ends, such as {@code 10.0.0.7:51234 -> 10.0.0.1:5672}
+ * @param node the node that the client is connected to
+ * @param vhost the name of the vhost
+ * @param user the authenticated user
+ * @param openedBy the same as {@code user}
  * @param state {@code starting}, {@code running}, {@code blocking}, {@code blocked}, {@code flow} or {@code closing}
- * @param tlsProtocol such as {@code tlsv1.3}; like the other TLS fields, empty without TLS
+ * @param type always {@code network}
+ * @param protocol the protocol and its version, such as {@code AMQP 0-9-1}
+ * @param authMechanism the SASL mechanism, such as {@code PLAIN}
+ * @param host the server's address
+ * @param port the server's port
+ * @param peerHost the client's address
+ * @param peerPort the client's port
+ * @param isTls whether it uses TLS
+ * @param tlsProtocol the TLS version, such as {@code tlsv1.3}; empty without TLS
+ * @param tlsKeyExchange the key exchange algorithm; empty without TLS
+ * @param tlsCipher the cipher; empty without TLS
+ * @param tlsHash the hash function of the cipher suite; empty without TLS
  * @param peerSubject the client certificate's subject; like the issuer and validity, empty without TLS, and null
  *     without a certificate
- * @param connectedAt milliseconds since the epoch
+ * @param peerIssuer the client certificate's issuer
+ * @param peerValidity the client certificate's validity period
+ * @param channels the number of open channels
+ * @param channelMax the negotiated maximum number of channels
+ * @param frameMax the negotiated maximum frame size in bytes
  * @param timeout the negotiated heartbeat, in seconds
+ * @param connectedAt when it was opened, in milliseconds since the epoch
+ * @param clientProperties the properties that the client sent in the handshake
+ * @param userProvidedName the name that the client gave it, if any
+ * @param bytesReceived the number of bytes received
+ * @param framesReceived the number of frames received
+ * @param bytesSent the number of bytes sent
+ * @param framesSent the number of frames sent
+ * @param sendPending the number of bytes that wait to be sent
  * @param publishMemory the bytes of message memory held by this connection's pending publishes and transactions
  * @param publishState why the connection holds or is waiting for that memory, such as {@code receiving_body}
  */

@@ -8,13 +8,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer.
  *
+ * @param tag identifies the consumer within its channel
+ * @param queue the queue that it consumes from
+ * @param channel its channel
+ * @param isAckRequired whether it acknowledges manually
+ * @param isExclusive whether it excludes other consumers from the queue
+ * @param isActive whether it gets deliveries, rather than standing by for a single active consumer
  * @param activityStatus {@code up}, {@code single_active}, {@code waiting} or {@code suspected_down}
- * @param timeoutMillis how long a delivery may stay unsettled; 0 for no limit, and absent from nodes before 1.0.0
+ * @param prefetch its limit of unacknowledged deliveries; 0 for none
+ * @param arguments the arguments of {@code basic.consume}
+ * @param timeoutMillis how many milliseconds a delivery may stay unsettled; 0 for no limit, and absent from nodes
+ *     before 1.0.0
  * @param unacked the deliveries that it has not settled; like the following fields, absent if the queue's leader is
  *     unavailable or runs a release before 1.2.0
  * @param lastAckSeconds the time since its last ack; absent if it has sent none to the current leader
  * @param heldSeconds how long it has held messages without settling any; absent if it holds none
- * @param isStuck true if that is too long, and otherwise absent
+ * @param isStuck true if it has held messages for too long without settling any, and otherwise absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerView(
@@ -62,9 +71,26 @@ public record ConsumerView(
                 null);
     }
 
+    /**
+     * Identifies a queue.
+     *
+     * @param name the queue's name
+     * @param vhost the name of the vhost
+     */
     public record QueueReference(String name, String vhost) {}
 
-    /** {@code connectionName} has the connection's addresses, and {@code clientName} is the name its client gave it. */
+    /**
+     * Identifies a channel and its client.
+     *
+     * @param name the channel's name
+     * @param number the channel number
+     * @param node the node that the client is connected to
+     * @param user the connection's user
+     * @param connectionName the connection's name, which consists of its addresses
+     * @param peerHost the client's address
+     * @param peerPort the client's port
+     * @param clientName the name that the client gave its connection, if any
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ChannelReference(
             String name,

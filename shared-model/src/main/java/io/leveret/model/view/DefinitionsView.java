@@ -6,7 +6,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Exported definitions. A single-vhost export omits users, vhosts, permissions, global parameters and vhost names. */
+/**
+ * Exported definitions. A single-vhost export omits users, vhosts, permissions, global parameters and vhost names.
+ *
+ * @param rabbitVersion the compatible RabbitMQ version
+ * @param compatibleVersion the same as {@code rabbitVersion}
+ * @param productName the product that exported the file
+ * @param productVersion the version of the product that exported the file
+ * @param users the internal users
+ * @param vhosts the virtual hosts
+ * @param permissions the users' permissions in vhosts
+ * @param topicPermissions the users' permissions at topic exchanges
+ * @param parameters the runtime parameters of vhosts, including shovels and federation upstreams
+ * @param globalParameters the cluster-wide runtime parameters
+ * @param policies the policies
+ * @param queues the queues, without their messages
+ * @param exchanges the exchanges, except predeclared ones
+ * @param bindings the bindings, except those of the default exchange
+ */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DefinitionsView(
         @JsonProperty("rabbit_version") String rabbitVersion,
@@ -24,7 +41,15 @@ public record DefinitionsView(
         List<ExportedExchange> exchanges,
         List<ExportedBinding> bindings) {
 
-    /** An exported vhost. The default queue type is present only if it was set. */
+    /**
+     * An exported vhost.
+     *
+     * @param name the vhost's name
+     * @param description a description for people
+     * @param tags free-form labels
+     * @param defaultQueueType the type of queues that are declared without one; absent if unset
+     * @param metadata the vhost's settings, as RabbitMQ exports them
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedVhost(
             String name,
@@ -33,6 +58,15 @@ public record DefinitionsView(
             @JsonProperty("default_queue_type") @Nullable String defaultQueueType,
             VhostView.@Nullable Metadata metadata) {}
 
+    /**
+     * An exported queue.
+     *
+     * @param name the queue's name
+     * @param vhost the name of the vhost
+     * @param isDurable whether it survives a restart
+     * @param isAutoDelete whether it is deleted when its last consumer leaves
+     * @param arguments the arguments with which it was declared
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedQueue(
             String name,
@@ -41,6 +75,17 @@ public record DefinitionsView(
             @JsonProperty("auto_delete") boolean isAutoDelete,
             Map<String, Object> arguments) {}
 
+    /**
+     * An exported exchange.
+     *
+     * @param name the exchange's name
+     * @param vhost the name of the vhost
+     * @param type the exchange type, such as {@code topic}
+     * @param isDurable whether it survives a restart
+     * @param isAutoDelete whether it is deleted when its last binding is removed
+     * @param isInternal whether only other exchanges may publish to it
+     * @param arguments the arguments with which it was declared
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedExchange(
             String name,
@@ -51,6 +96,16 @@ public record DefinitionsView(
             @JsonProperty("internal") boolean isInternal,
             Map<String, Object> arguments) {}
 
+    /**
+     * An exported binding.
+     *
+     * @param source the source exchange
+     * @param vhost the name of the vhost
+     * @param destination the name of the destination queue or exchange
+     * @param destinationType {@code queue} or {@code exchange}
+     * @param routingKey the binding key
+     * @param arguments the binding's arguments
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedBinding(
             String source,

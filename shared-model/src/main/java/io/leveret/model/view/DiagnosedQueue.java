@@ -2,7 +2,14 @@ package io.leveret.model.view;
 
 import java.util.Comparator;
 
-/** A queue with its diagnosis. */
+/**
+ * A queue with its diagnosis.
+ *
+ * @param vhost the name of the vhost
+ * @param name the queue's name
+ * @param messages the number of messages in the queue
+ * @param diagnosis what is wrong
+ */
 public record DiagnosedQueue(String vhost, String name, long messages, Diagnosis diagnosis) implements Named {
     public static final Comparator<DiagnosedQueue> WORST_FIRST = Comparator.comparingLong(DiagnosedQueue::rank)
             .reversed()

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 /**
  * What is wrong with a queue's flow of messages. See docs/operating/troubleshooting.md.
  *
- * @param kind the word of a {@link DiagnosisKind}, as a string so that later releases can add kinds
+ * @param kind one of {@link DiagnosisKind}; later releases may add kinds
  * @param severity {@link #CRITICAL} or {@link #WARNING}
  * @param text one sentence for people, which may contain a client's name
  * @param seconds how long the current leader has observed the problem

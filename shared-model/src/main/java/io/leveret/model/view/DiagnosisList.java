@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * The worst of the queues that have a diagnosis.
  *
  * @param total the number of diagnosed queues, including those that are not listed
- * @param counts that number by the word of each {@link DiagnosisKind}, omitting zeros
- * @param queues worst first
+ * @param counts the number of diagnosed queues by kind of diagnosis, omitting zeros
+ * @param queues the diagnosed queues, worst first
  * @param unknownNodes the nodes whose queues are not covered, because they did not respond or run an older release
  */
 public record DiagnosisList(

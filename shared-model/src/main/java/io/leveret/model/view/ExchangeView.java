@@ -7,8 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange. {@code policy} is absent when none matches.
+ * An exchange.
  *
+ * @param name the exchange's name; empty for the default exchange
+ * @param vhost the name of the vhost
+ * @param type the exchange type, such as {@code topic}
+ * @param isDurable whether it survives a restart
+ * @param isAutoDelete whether it is deleted when its last binding is removed
+ * @param isInternal whether only other exchanges may publish to it
+ * @param arguments the arguments with which it was declared
+ * @param declaredBy who declared it; only for predeclared exchanges
+ * @param policy the name of the policy that applies; absent if none does
+ * @param messageStats message counters and their rates
  * @param incoming the channels that publish to it; only in the response for a single exchange
  * @param messagesDelayed the number of messages that are not yet due; only for a delayed-message exchange, if known
  */
@@ -28,7 +38,12 @@ public record ExchangeView(
         @JsonProperty("messages_delayed") @Nullable Long messagesDelayed)
         implements Named, VhostScoped {
 
-    /** The counters of one channel's publishes to the exchange. */
+    /**
+     * The counters of one channel's publishes to the exchange.
+     *
+     * @param channel the publishing channel
+     * @param stats message counters and their rates
+     */
     public record Incoming(
             @JsonProperty("channel_details") ConsumerView.ChannelReference channel, MessageStats stats) {}
 

@@ -11,12 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the node that runs the link; null if none does
  * @param exchange the local exchange; null for a queue link
+ * @param upstreamExchange the upstream exchange of an exchange link
  * @param queue the local queue; null for an exchange link
+ * @param upstreamQueue the upstream queue of a queue link
+ * @param consumerTag the tag with which it consumes from the upstream
  * @param type {@code exchange} or {@code queue}
- * @param id 8 hexadecimal digits
+ * @param vhost the name of the vhost
+ * @param upstream the name of the upstream
+ * @param id identifies the link with 8 hexadecimal digits
  * @param status {@code starting}, {@code running}, or {@code error} after a failure
  * @param error why the link is not running
- * @param uri without a password; empty if the link's definition is unusable
+ * @param uri the upstream's URI without a password; empty if the link's definition is unusable
  * @param timestamp when the status last changed, in UTC
  * @param isIdle Leveret extension: no consumer of the queue is waiting for messages, so the link pulls none
  * @param moved Leveret extension: the number of messages that this node has moved

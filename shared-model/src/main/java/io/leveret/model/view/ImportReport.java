@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param isImported false for a dry run or a rejected file, in which case nothing has changed
  * @param counts the number of objects for each result that occurs
- * @param objects ordered by severity, highest first. For a large file, only the objects with notes
+ * @param objects the objects, with the most severe result first. For a large file, only those with notes
  * @param omitted the number of objects that are counted but not listed
  */
 public record ImportReport(

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The import result for one object of a definitions file.
  *
  * @param place the object's position in the file, such as {@code queues[3]}
- * @param vhost null for cluster-wide objects
+ * @param vhost the object's vhost; absent for cluster-wide objects
+ * @param name the object's name
+ * @param result what the import does with it: {@link Result}
  * @param notes the reason for the result, and any further remarks
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

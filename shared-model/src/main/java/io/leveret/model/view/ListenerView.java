@@ -2,7 +2,14 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** An open port. {@code protocol} is as in RabbitMQ, such as {@code amqp/ssl}, {@code stomp} or {@code clustering}. */
+/**
+ * An open port.
+ *
+ * @param node the node that listens
+ * @param protocol RabbitMQ's name for the protocol, such as {@code amqp/ssl}, {@code stomp} or {@code clustering}
+ * @param address the address that it is bound to
+ * @param port the TCP port
+ */
 public record ListenerView(
         String node,
         String protocol,

@@ -4,7 +4,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/** Login attempt counters of a node, for {@code amqp091} or {@code http}. Protocol totals have no address or user. */
+/**
+ * The login attempts at a node.
+ *
+ * @param address the client's address; absent in the totals of a protocol
+ * @param user the user name; absent in the totals of a protocol
+ * @param protocol the protocol, such as {@code amqp091} or {@code http}
+ * @param attempts the number of attempts
+ * @param failed the number of failed attempts
+ * @param succeeded the number of successful attempts
+ */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LoginAttemptsView(
         @JsonProperty("remote_address") @Nullable String address,

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The result of one request of the message browser. A request is limited in time and bytes, so a page may be short or
  * empty although more messages match.
  *
+ * @param messages the matching messages, oldest first
  * @param matched the number of matches in this request, whether or not they are returned
- * @param groups those matches by dead-letter reason and source queue, largest first
+ * @param groups the matches by dead-letter reason and source queue, largest first
  * @param scanned the number of messages that this request examined
- * @param unreadable how many of those could not be read from disk
+ * @param unreadable the number of examined messages that could not be read from disk
  * @param position the number of messages in the queue up to where this request ended
  * @param total the number of messages in the queue, up to {@code until}
- * @param next the id after which to continue, or null at the end
+ * @param next the value of {@code after} for the next request; absent at the end
  * @param until the id at which reading ends, so that it ends even while publishing continues
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -36,7 +37,13 @@ public record MessagePage(
     private static final int MAX_GROUPS = 100;
     private static final Group OTHERS = new Group("(others)", null, 0);
 
-    /** Messages with the same dead-letter reason and source queue. Both are null for those that are not dead letters. */
+    /**
+     * Messages with the same dead-letter reason and source queue.
+     *
+     * @param reason why they were dead-lettered; absent if they are not dead letters
+     * @param sourceQueue the queue that dead-lettered them, if any
+     * @param count the number of messages
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Group(
             @Nullable String reason,

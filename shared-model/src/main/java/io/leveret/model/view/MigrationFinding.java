@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The outcome of migrating one object from another cluster.
  *
  * @param kind its section in a definitions file, such as {@code queues}; or {@code listeners} or {@code plugins}
- * @param vhost null for objects without a vhost
+ * @param vhost the object's vhost, if it has one
+ * @param name the object's name
  * @param result {@link #SAME}, {@link #DIFFERENT} or {@link #IMPOSSIBLE}
  * @param note how it differs, why it cannot be migrated, or another remark; null if there is none
  */

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a migration step, or of its dry run.
  *
+ * @param findings the outcome for each object
  * @param messages the number of messages in the other cluster; null for a definitions file, or if its statistics are
  *     off
- * @param bytes the total size of their bodies
+ * @param bytes the total size of the message bodies in the other cluster
  * @param diskFree the fewest free bytes on any node of this cluster; each replica of a queue needs its own space
  * @param test the outcome of the test message; null if none was sent
  * @param empty true if the finish step verified that the old cluster is empty, which release 0.3.0 does not do

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param source the HTTP API of the other cluster, without user and password
  * @param direction {@link #HERE} or {@link #BACK}
  * @param draining patterns of the queues that are being drained completely
- * @param startedAt in UTC
+ * @param startedAt when it started, in UTC
  * @param error why the other cluster is not responding, in which case counts and clients are missing
+ * @param queues the progress of each queue
  * @param clients the clients still connected to the sending cluster
  * @param faults errors that prevented copying new definitions from the other cluster
  */
@@ -34,8 +35,10 @@ public record MigrationView(
     /**
      * A queue that is being migrated.
      *
+     * @param vhost the name of the vhost
+     * @param name the queue's name
      * @param left the number of messages still in the sending cluster; null if unknown
-     * @param perSecond the rate at which that number is falling; null if it is not
+     * @param perSecond the messages per second by which {@code left} is falling; absent if it is not
      * @param secondsLeft the estimated time until the source queue is empty
      * @param moved the number of messages moved since the queue's current leader started the transfer
      * @param state "waiting" for consumers, "moving", "blocked" by its target, "starting" or "error"
@@ -52,7 +55,15 @@ public record MigrationView(
             String state,
             @Nullable String reason) {}
 
-    /** A client still connected to the cluster being left. {@code name} is its connection name or program name. */
+    /**
+     * A client that is still connected to the sending cluster.
+     *
+     * @param name its connection name or program name
+     * @param address the client's address
+     * @param user the connection's user
+     * @param vhost the name of the vhost
+     * @param protocol the connection's protocol
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record RemainingClient(@Nullable String name, String address, String user, String vhost, String protocol) {}
 }

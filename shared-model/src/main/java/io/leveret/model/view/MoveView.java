@@ -7,8 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of an operation that moves messages out of a queue. It runs on {@code node}.
+ * The progress of an operation that moves messages out of a queue.
  *
+ * @param id identifies the move
+ * @param node the node that runs it
+ * @param request the request that started it
+ * @param startedAtMillis when it started, in milliseconds since the epoch
+ * @param state {@link #RUNNING}, {@link #DONE}, {@link #CANCELLED} or {@link #FAILED}
  * @param reason why the move is waiting, has failed, or has ended early
  * @param total the number of messages to move, as counted at the start; with {@code scanned}, the number to examine
  * @param moved the number of messages that have left the queue, or would in a dry run

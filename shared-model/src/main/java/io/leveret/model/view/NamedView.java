@@ -1,4 +1,8 @@
 package io.leveret.model.view;
 
-/** A response that consists only of a name, such as the cluster name. */
+/**
+ * An object that consists only of a name.
+ *
+ * @param name the name, for example of the cluster
+ */
 public record NamedView(String name) {}

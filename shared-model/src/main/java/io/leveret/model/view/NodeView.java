@@ -9,17 +9,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the cluster, running or not. The fields from {@code role} to {@code mirrors}, and {@code setAside}, are
- * Leveret extensions. {@code role} and {@code setAside} are null if unknown, and {@code zone} if none is set.
+ * A node of the cluster. Its statistics are absent while it is down.
  *
+ * @param name the node's name, such as {@code rabbit1@localhost}
  * @param type always {@code disc}
+ * @param isRunning whether it is running
  * @param partitions running nodes that this node cannot reach
+ * @param role {@link NodeRole}; absent if unknown
+ * @param zone its availability zone, if one is set
+ * @param version its Leveret release
+ * @param isRaftLeader whether it leads the Raft group that holds the cluster metadata
  * @param isPaused whether it is paused, because it has no majority
  * @param leaders the number of queues that it leads
  * @param mirrors the number of queues that it mirrors
  * @param counters counters since the start of the node; the HTTP API inlines them among the statistics
  * @param memory memory usage in bytes, by category; the HTTP API shows it on request
  * @param isDrained whether it is in maintenance
+ * @param setAside its set-aside (quarantined) messages; absent if unknown
  * @param clockOffsetMillis how far its clock is ahead of the responding node's, or null if unknown; an extension
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -9,8 +9,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * An overview of the cluster, as seen by the responding {@code node}.
  *
+ * @param managementVersion the same as {@code compatibleVersion}
+ * @param ratesMode always {@code basic}
+ * @param sampleRetention RabbitMQ's default periods in seconds, for compatibility. Samples go back an hour
+ * @param exchangeTypes the supported exchange types
+ * @param productVersion the Leveret release
+ * @param productName the product's name
  * @param compatibleVersion the version of RabbitMQ that Leveret is compatible with; tools check it
+ * @param clusterName the cluster's name
+ * @param runtimeVersion the Java version, for tools that expect that of Erlang
+ * @param runtimeFullVersion a longer description of the runtime
+ * @param isStatsDisabled always false
+ * @param isQueueTotalsEnabled always false
+ * @param messageStats message counters and their rates
  * @param churnRates counts of opened and closed connections and channels, and declared, created and deleted queues
+ * @param queueTotals the message counts, summed over the queues
+ * @param objectTotals the number of objects of each kind
+ * @param statisticsBacklog always 0
+ * @param node the responding node; needs the tag monitoring
+ * @param listeners the open ports of the nodes; needs the tag monitoring
+ * @param contexts the {@code node}, {@code description}, {@code path} and {@code port} of the management UI; needs the
+ *     tag monitoring
  * @param missingNodes the nodes whose share the totals lack, or null if they are complete
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -82,6 +101,13 @@ public record OverviewView(
                 null);
     }
 
+    /**
+     * Message counts, summed over queues.
+     *
+     * @param messages the number of messages in any state
+     * @param ready the number of messages that are ready for delivery
+     * @param unacked the number of delivered messages that are not yet acknowledged
+     */
     public record QueueTotals(
             long messages,
             @JsonProperty("messages_details") Rate messagesRate,
@@ -90,5 +116,14 @@ public record OverviewView(
             @JsonProperty("messages_unacknowledged") long unacked,
             @JsonProperty("messages_unacknowledged_details") Rate unackedRate) {}
 
+    /**
+     * The number of objects of each kind.
+     *
+     * @param connections the number of connections
+     * @param channels the number of channels
+     * @param exchanges the number of exchanges
+     * @param queues the number of queues
+     * @param consumers the number of consumers
+     */
     public record ObjectTotals(int connections, int channels, int exchanges, int queues, int consumers) {}
 }

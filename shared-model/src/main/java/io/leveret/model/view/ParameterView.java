@@ -6,8 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime parameter of a vhost, such as a shovel definition. {@code author} is the user whose permissions the shovel
- * runs with. That field is present only in definition exports, and RabbitMQ ignores it on import.
+ * A runtime parameter of a vhost, such as a shovel definition.
+ *
+ * @param value the JSON value, whose form depends on the component
+ * @param vhost the name of the vhost
+ * @param component the kind of parameter, such as {@code shovel}
+ * @param name the parameter's name
+ * @param author the user whose permissions a shovel runs with; only in exported definitions, where RabbitMQ ignores it
+ * @param externalAuthor the author, if an external backend authenticated them; only in exported definitions
  */
 public record ParameterView(
         Object value,
@@ -26,6 +32,11 @@ public record ParameterView(
     /**
      * A parameter's author from an external authentication backend. If present, {@code author} holds a placeholder that
      * matches no user, so that older releases do not mistake it for an internal user.
+     *
+     * @param name the user name
+     * @param backend the authentication backend
+     * @param tags the user's tags
+     * @param scopes the user's recorded permissions, as scopes
      */
     public record ExternalAuthor(String name, String backend, List<String> tags, List<String> scopes) {}
 }

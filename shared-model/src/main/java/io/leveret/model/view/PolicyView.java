@@ -5,7 +5,17 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A policy or operator policy. {@code error} (a Leveret extension) explains why a policy is not working. */
+/**
+ * A policy or operator policy.
+ *
+ * @param vhost the name of the vhost
+ * @param name the policy's name
+ * @param pattern a regular expression for the names of the queues and exchanges, such as {@code ^orders}
+ * @param applyTo one of {@link io.leveret.model.definition.ApplyTo}. Default: all
+ * @param definition the settings that it applies
+ * @param priority decides between matching policies: only the highest applies. Default: 0
+ * @param error Leveret extension: why the policy is not working; absent if it is
+ */
 public record PolicyView(
         String vhost,
         String name,

@@ -8,11 +8,34 @@ import org.jspecify.annotations.Nullable;
  * The statistics of a queue, collected by its leader. All are absent when the queue has no leader, or when the request
  * disables statistics.
  *
+ * @param messages the number of ready, unacknowledged and retrying messages
+ * @param ready the number of messages that are ready for delivery
+ * @param unacked the number of delivered messages that are not yet acknowledged
+ * @param persistent the number of persistent messages
  * @param deadLettering unacknowledged messages that are being dead-lettered at least once; absent when there are none
+ * @param inMemory the number of messages whose bodies are in memory
+ * @param readyInMemory an estimate of the ready messages whose bodies are in memory
+ * @param unackedInMemory an estimate of the unacknowledged messages whose bodies are in memory
+ * @param pagedOut the number of messages whose bodies are only on disk
+ * @param bytes the bytes of the bodies of all messages
+ * @param bytesReady the bytes of the bodies of ready messages
+ * @param bytesUnacked the bytes of the bodies of unacknowledged messages
+ * @param bytesPersistent the bytes of the bodies of persistent messages
+ * @param bytesInMemory the bytes of the bodies that are in memory
+ * @param bytesPagedOut the bytes of the bodies that are only on disk
+ * @param consumers the number of consumers
+ * @param consumerUtilisation the same as {@code consumerCapacity}
+ * @param consumerCapacity the recent fraction of time in which the consumers kept up, from 0 to 1; 0 without consumers
+ * @param memory the same as {@code bytesInMemory}
  * @param retrying messages that wait for a delayed retry; they count in {@code messages}, but are not ready or unacked
- * @param oldestAgeSeconds the time since the queue accepted its oldest message; absent if it is empty or that is unknown
- * @param diagnosis absent if the leader sees no problem, or runs a release before 1.2.0
- * @param leaderSinceMillis when the current leader took over, in epoch time; absent if it is the queue's first
+ * @param nextRetryAtMillis when the next retry is due, in milliseconds since the epoch; absent if none waits
+ * @param lastRetryAtMillis when the last retry is due, in milliseconds since the epoch; absent if none waits
+ * @param oldestAgeSeconds the time since the queue accepted its oldest message; absent if it is empty or that is
+ *     unknown
+ * @param diagnosis what is wrong with the flow of messages; absent if the leader sees no problem, or runs a release
+ *     before 1.2.0
+ * @param leaderSinceMillis when the current leader took over, in milliseconds since the epoch; absent if it is the
+ *     queue's first
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueFigures(

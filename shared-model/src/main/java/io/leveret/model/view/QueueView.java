@@ -11,20 +11,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue.
+ * A queue. Its statistics are absent while it has no leader, or if the request disables them.
  *
+ * @param name the queue's name
+ * @param vhost the name of the vhost
  * @param type {@code classic} or {@code quorum}
+ * @param isDurable whether it survives a restart
+ * @param isExclusive whether it belongs to one connection, and is deleted with it
+ * @param isAutoDelete whether it is deleted when its last consumer leaves
+ * @param arguments the arguments with which it was declared
  * @param leader the node of the leader, or of the last leader when there is none
  * @param state "running", "idle", "flow", "syncing", "paused", "down" (no leader that can serve it) or "stopped"
  * @param mirrors running mirrors, the oldest first; absent when no policy mirrors the queue
  * @param syncedMirrors the mirrors in the in-sync set; absent whenever {@code mirrors} is absent
  * @param recoverableMirrors mirrors that could become the leader, running or not; null when the queue is not mirrored
+ * @param policy the name of the policy that applies, if any
+ * @param operatorPolicy the name of the operator policy that applies, if any
+ * @param effectivePolicy the merged definitions of its policy and operator policy
+ * @param exclusiveConsumerTag the tag of its exclusive consumer, if any
+ * @param singleActiveConsumerTag the tag of its single active consumer, if any
+ * @param headMessageTimestamp the timestamp property of its first message, by convention in seconds since the epoch
+ * @param idleSince the time of the last use; absent while it is in use
  * @param exclusiveOwner the connection that owns an exclusive queue
  * @param syncMessages messages that the running synchronisation has copied; absent when none is running
  * @param storage {@code mode} (default or lazy), {@code len} (ready messages) and the average message rates
- * @param consumerDetails only in the response for a single queue
- * @param replication Leveret extension
- * @param pause absent unless the deliveries are paused
+ * @param messageStats message counters and their rates
+ * @param consumerDetails its consumers; only in the response for a single queue
+ * @param replication Leveret extension: the state of its replicas
+ * @param pause the pause of its deliveries, if any
  * @param delayedRetry "disabled", or the settings, such as "all (min: 1000ms, max: 30000ms)"
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

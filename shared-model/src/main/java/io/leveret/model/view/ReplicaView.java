@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica of a queue (a Leveret extension). The leader is listed first, then the mirrors from oldest to newest.
  *
+ * @param node the node that holds it
  * @param role {@code leader} or {@code mirror}
- * @param state a {@link State}. "down" means that its node is not running, and "broken" that the replica has failed
+ * @param state one of {@link State}. It is down if its node is not running, and broken if the replica has failed
  * @param isInSync whether confirms wait for this replica
  * @param isRunning whether the node is running
  * @param behind the number of messages that the replica lacks (an estimate for a leader); absent if unknown
@@ -56,7 +57,14 @@ public record ReplicaView(
         private State() {}
     }
 
-    /** The progress of a synchronisation. */
+    /**
+     * The progress of a synchronisation.
+     *
+     * @param messagesDone the number of messages copied
+     * @param messagesTotal the number of messages to copy in total
+     * @param bytesLeft the number of bytes still to copy
+     * @param bytesPerSecond the speed of the copy
+     */
     public record SyncView(
             @JsonProperty("messages_done") long messagesDone,
             @JsonProperty("messages_total") long messagesTotal,

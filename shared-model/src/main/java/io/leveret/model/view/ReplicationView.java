@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replication state of a queue under its current leader, as a Leveret extension of the queue view.
  *
+ * @param epoch a number that increases with each new leader
  * @param isLeaderOpen whether the leader has loaded its messages and serves clients
  * @param abandoned the number of replicas that may have messages which the leader lacks
- * @param messagesOn the offline nodes with such replicas; if there are any, the queue may be missing messages
+ * @param messagesOn the offline nodes with abandoned replicas; if there are any, the queue may be missing messages
  * @param safety how safe the queue is against the loss of a node; absent before release 1.1.0
  * @param replicas all replicas, leader first
  */

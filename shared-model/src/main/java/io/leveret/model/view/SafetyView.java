@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A queue's {@link Verdict} and {@link SafetyReason}, as strings so that later releases can add new values.
+ * How safe a queue is against the loss of a node. The values are strings, so that later releases can add more.
  *
- * @param ifLost by node name, the {@link Effect} (if any) of losing that node, assuming that a majority remains
+ * @param verdict one of {@link Verdict}
+ * @param reason one of {@link SafetyReason}
+ * @param ifLost the effect (if any) of losing each node, assuming that a majority remains:
+ *     {@link io.leveret.model.control.WhatIf.Effect}
  * @param needsSync whether a mirror will lack the queue's older messages until an operator synchronises it
  */
 public record SafetyView(

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A vhost that is replicated between an active and a passive cluster.
  *
+ * @param vhost the name of the vhost
  * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks its publishers
  * @param source the URIs of the other cluster, without user and password
- * @param link null unless the vhost is passive
- * @param queues only in the response for a single passive vhost
+ * @param link the connection to the active cluster; absent unless the vhost is passive
+ * @param queues the copy of each queue; only in the response for a single passive vhost
  * @param followers the passive clusters that are or were recently in contact; null if the vhost is passive
  * @param warning set if the vhost is also active in the other cluster
  * @param setAside the number of messages that replication has set aside (quarantined) on running nodes; null if none
@@ -45,6 +46,7 @@ public record StandbyView(
      * @param lagMillis all confirms and acks older than this have been replicated; null until the copy is complete
      * @param waiting the number of messages not yet copied; null if unknown
      * @param moved the number of messages that the node has copied
+     * @param reason why the link is failing, or a notice for the operator
      * @param switchover what the switchover in progress is waiting for
      * @param switchoverError why the last switchover failed
      */
@@ -63,7 +65,15 @@ public record StandbyView(
         public static final String TERMINATED = "terminated";
     }
 
-    /** The passive copy of one queue. {@code messages} is the length of the active queue, or null if unknown. */
+    /**
+     * The passive copy of one queue.
+     *
+     * @param name the queue's name
+     * @param lagMillis the replication lag in milliseconds; absent until the copy is complete
+     * @param messages the length of the active queue; absent if unknown
+     * @param waiting the number of messages not yet copied; absent if unknown
+     * @param reason what holds up the copy, if anything
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Copy(
             String name,
@@ -76,8 +86,10 @@ public record StandbyView(
      * The latest status that a passive cluster reported to the active one.
      *
      * @param name the cluster's name; empty if it runs release 1.0.0
-     * @param state the state of its {@link Link}, {@link #SILENT}, or {@code unknown} if it runs release 1.0.0
+     * @param state the state of its link, {@link #SILENT}, or {@code unknown} if it runs release 1.0.0
+     * @param lagMillis its replication lag in milliseconds, if known
      * @param seenMillis the age of the report
+     * @param reason the problem that it reported, if any
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Follower(

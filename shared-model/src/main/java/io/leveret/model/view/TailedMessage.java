@@ -6,9 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the newest messages of a queue, in state {@code ready}, {@code unacked}, {@code retrying} or {@code gone}. Its
- * id is stable across responses and leader changes. {@code content} is null if the message is only on disk and was not
- * loaded.
+ * One of the newest messages of a queue.
+ *
+ * @param id identifies the message across responses and leader changes
+ * @param state {@code ready}, {@code unacked}, {@code retrying} or {@code gone}
+ * @param payloadBytes the size of the whole body in bytes
+ * @param content the message as published; absent if it is only on disk and was not loaded
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TailedMessage(
@@ -16,7 +19,16 @@ public record TailedMessage(
         String state,
         @JsonProperty("payload_bytes") long payloadBytes,
         @Nullable Content content) {
-    /** The message as published. The payload may be truncated, and its encoding is {@code string} or {@code base64}. */
+    /**
+     * A message as it was published.
+     *
+     * @param exchange the exchange to which it was published
+     * @param routingKey the routing key with which it was published
+     * @param properties the AMQP properties that are set, including {@code headers}
+     * @param payload the body, which may be truncated
+     * @param payloadEncoding {@code string} or {@code base64}
+     * @param isCut whether the payload is truncated
+     */
     public record Content(
             String exchange,
             @JsonProperty("routing_key") String routingKey,

@@ -13,10 +13,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the timeline, as the HTTP API and the CLI show it. See {@link TimelineEntry} for the fields.
+ * An entry of the timeline, as the HTTP API and the CLI show it.
  *
+ * @param id a UUID, identical on every node and admin
+ * @param time when it was recorded, in ISO 8601
+ * @param user who made the change; empty for a cluster event
+ * @param via how the change was requested, such as {@code api}, {@code page} or {@code cli}
+ * @param node the node that recorded it; empty if only an admin did
+ * @param verb the action or event, such as {@code save}
+ * @param kind the kind of object, such as {@code policy}
+ * @param vhost the object's vhost; empty for a cluster-wide object
+ * @param name the object's name
+ * @param summary a phrase for people, such as {@code save policy ha in /}
+ * @param outcome {@code done}, {@code refused}, {@code unknown}, {@code started} or {@code unavailable}
+ * @param reason explains the outcome or event; may be empty
+ * @param before the object before the change; null if it did not exist, or the action has no such state
+ * @param after the object after the change; null if it does not exist, or the action has no such state
+ * @param queues the queues that an event affected
+ * @param topic one of {@link Topics#ALL}
+ * @param severity one of {@link Severity}
  * @param cursor the value of the parameter {@code cursor} that lists the older entries
- * @param repeats null unless other entries are folded into this one
+ * @param repeats the entries that are folded into this one, if any
  */
 public record TimelineView(
         String id,

@@ -40,11 +40,15 @@ public record VerificationView(
     /**
      * The result for one queue.
      *
+     * @param name the queue's name
+     * @param result {@link #EQUAL}, {@link #EMPTY}, {@link #DELETED}, {@link #DIFFERENT}, {@link #BEHIND} or
+     *     {@link #UNVERIFIED}
      * @param compared messages whose checksums were compared
      * @param different compared messages whose contents differ
      * @param missing messages that only the active queue has
      * @param extra messages that only the copy has
      * @param skipped messages that left the queue before they could be compared
+     * @param reason explains the result
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Queue(

@@ -6,7 +6,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A vhost. {@code clusterState} has the state of the vhost on each node, such as {@code running}. */
+/**
+ * A vhost.
+ *
+ * @param name the vhost's name
+ * @param description a description for people
+ * @param tags free-form labels
+ * @param defaultQueueType the type of queues that are declared without one, or {@code undefined}
+ * @param metadata repeats the vhost's settings
+ * @param isTracing whether the firehose tracer is on
+ * @param clusterState the state of the vhost on each node, such as {@code running}
+ * @param messages the number of messages in its queues
+ * @param ready the number of messages that are ready for delivery
+ * @param unacked the number of delivered messages that are not yet acknowledged
+ * @param bytesReceived the bytes received from its connections
+ * @param bytesSent the bytes sent to its connections
+ * @param messageStats message counters and their rates
+ */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record VhostView(
         String name,
@@ -38,7 +54,14 @@ public record VhostView(
         return metadata != null && Boolean.TRUE.equals(metadata.isProtected());
     }
 
-    /** Repeats vhost fields for clients that expect them under {@code metadata}. The last two are absent if unset. */
+    /**
+     * Repeats vhost fields for clients that expect them under {@code metadata}.
+     *
+     * @param description a description for people
+     * @param tags free-form labels
+     * @param defaultQueueType the type of queues that are declared without one; absent if unset
+     * @param isProtected whether it is protected from deletion; absent if unset
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Metadata(
             String description,
