@@ -56,7 +56,9 @@ class MessageApi {
         return browser.get(vhost, name, id, truncate);
     }
 
-    @GetMapping("/queues/{vhost}/{name}/messages/{id}/body")
+    @GetMapping(
+            path = "/queues/{vhost}/{name}/messages/{id}/body",
+            produces = {MediaType.APPLICATION_JSON_VALUE, MediaType.APPLICATION_OCTET_STREAM_VALUE})
     void download(
             @PathVariable String vhost,
             @PathVariable String name,

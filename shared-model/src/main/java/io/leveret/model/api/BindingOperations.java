@@ -24,7 +24,8 @@ public final class BindingOperations {
             .accepts(Query.SORTED);
     public static final Operation<Void> BIND = post(BETWEEN, BindingDeclaration.class)
             .forward(Tag.MANAGEMENT, "Adds a binding")
-            .audited(Audit.action("bind", "binding").named("{source} to {destination}"));
+            .audited(Audit.action("bind", "binding").named("{source} to {destination}"))
+            .responds(201);
     public static final Operation<BindingView> GET = get(BETWEEN + "/{key}", BindingView.class)
             .forward(Tag.MANAGEMENT, "One binding, by its properties_key")
             .accepts(Query.COLUMNS);

@@ -30,15 +30,15 @@ public final class BridgeOperations {
             .accepts(Query.PAGED);
     public static final Operation<List<FederationLinkView>> LINKS_IN_VHOST = list(
                     "federation-links/{vhost}", FederationLinkView.class)
-            .forward(Tag.MONITORING, "The state of the links of a vhost");
+            .forward(Tag.MONITORING, "The state of the federation links of a vhost");
     public static final Operation<List<FederationLinkView>> DOWN_LINKS = list(
                     "federation-links/state/down", FederationLinkView.class)
-            .expose(Tag.MONITORING, "Lists the links that do not run");
+            .expose(Tag.MONITORING, "Lists the federation links that are not running");
     public static final Operation<List<FederationLinkView>> DOWN_LINKS_IN_VHOST = list(
                     "federation-links/{vhost}/state/down", FederationLinkView.class)
-            .expose(Tag.MONITORING, "Lists them in one vhost");
-    public static final Operation<Void> API_RESTART_LINK =
-            delete("federation-links/vhost/{vhost}/{id}/{node}/restart").expose(Tag.POLICYMAKER, "Restarts a link");
+            .expose(Tag.MONITORING, "Lists the federation links of a vhost that are not running");
+    public static final Operation<Void> API_RESTART_LINK = delete("federation-links/vhost/{vhost}/{id}/{node}/restart")
+            .expose(Tag.POLICYMAKER, "Restarts a federation link");
     public static final Operation<Void> RESTART_LINK =
             post("federation-links/{vhost}/{name}/restart").audited(Audit.action("restart", "federation-link"));
     public static final Operation<List<BridgeSummary>> SUMMARIES = list("bridges", BridgeSummary.class);

@@ -43,9 +43,9 @@ public final class ClusterOperations {
             .expose(Tag.ADMINISTRATOR, "Enables a feature flag")
             .audited(Audit.setting("enable", "feature flag"));
     public static final Operation<List<Object>> DEPRECATED = list("deprecated-features", Object.class)
-            .expose(Tag.ADMINISTRATOR, "Always empty: Leveret deprecates nothing");
-    public static final Operation<List<Object>> DEPRECATED_IN_USE =
-            list("deprecated-features/used", Object.class).expose(Tag.ADMINISTRATOR, "Always empty");
+            .expose(Tag.ADMINISTRATOR, "Lists the deprecated features, of which Leveret has none");
+    public static final Operation<List<Object>> DEPRECATED_IN_USE = list("deprecated-features/used", Object.class)
+            .expose(Tag.ADMINISTRATOR, "Lists the deprecated features in use, of which Leveret has none");
     public static final Operation<Void> REBALANCE = post("rebalance/queues")
             .refusesIgnored(Selectors.QUEUES)
             .refusesIgnored("node", "type")

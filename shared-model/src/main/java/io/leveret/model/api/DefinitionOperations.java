@@ -19,23 +19,26 @@ public final class DefinitionOperations {
             .refusesIgnored("vhost")
             .expose(Tag.ADMINISTRATOR, "Imports definitions; a dry run or report=true returns a report")
             .accepts(Query.DRY_RUN, Query.REPORT)
-            .audited(Audit.setting("import", "definitions").named("all"));
+            .audited(Audit.setting("import", "definitions").named("all"))
+            .responds(200, 204);
     public static final Operation<DefinitionsView> EXPORT_VHOST = get("definitions/{vhost}", DefinitionsView.class)
-            .expose(Tag.ADMINISTRATOR, "Exports one vhost")
+            .expose(Tag.ADMINISTRATOR, "Exports the definitions of a vhost")
             .accepts(Query.COLUMNS, Query.DOWNLOAD);
     public static final Operation<ImportReport> IMPORT_VHOST = post("definitions/{vhost}", DefinitionsView.class)
             .returns(ImportReport.class)
-            .expose(Tag.ADMINISTRATOR, "Imports into one vhost")
+            .expose(Tag.ADMINISTRATOR, "Imports definitions into a vhost; a dry run or report=true returns a report")
             .accepts(Query.DRY_RUN, Query.REPORT)
-            .audited(Audit.setting("import", "definitions").named("all"));
+            .audited(Audit.setting("import", "definitions").named("all"))
+            .responds(200, 204);
     public static final Operation<DefinitionsView> LEGACY_EXPORT = get("all-configuration", DefinitionsView.class)
-            .expose(Tag.ADMINISTRATOR, "The old name of /api/definitions")
+            .expose(Tag.ADMINISTRATOR, "Exports all definitions, under the old name of /api/definitions")
             .accepts(Query.COLUMNS, Query.DOWNLOAD);
     public static final Operation<ImportReport> LEGACY_IMPORT = post("all-configuration", DefinitionsView.class)
             .returns(ImportReport.class)
             .refusesIgnored("vhost")
-            .expose(Tag.ADMINISTRATOR, "The old name of /api/definitions")
-            .accepts(Query.DRY_RUN, Query.REPORT);
+            .expose(Tag.ADMINISTRATOR, "Imports definitions, under the old name of /api/definitions")
+            .accepts(Query.DRY_RUN, Query.REPORT)
+            .responds(200, 204);
     public static final Operation<List<ImportProgress>> IMPORTS =
             list("imports", ImportProgress.class).forward(Tag.ADMINISTRATOR, "The progress of running imports");
 

@@ -28,7 +28,8 @@ public final class ExchangeOperations {
             .accepts(Query.COLUMNS, Query.SAMPLES);
     public static final Operation<Void> DECLARE = put("exchanges/{vhost}/{name}", ExchangeDeclaration.class)
             .forward(Tag.MANAGEMENT, "Declares an exchange")
-            .audited(Audit.action("save", "exchange"), GET);
+            .audited(Audit.action("save", "exchange"), GET)
+            .responds(201, 204);
     public static final Operation<Void> DELETE = delete("exchanges/{vhost}/{name}")
             .forward(Tag.MANAGEMENT, "Deletes an exchange")
             .accepts(Query.IF_UNUSED)

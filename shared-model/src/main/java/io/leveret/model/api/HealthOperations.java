@@ -22,9 +22,9 @@ public final class HealthOperations {
             .expose(Tag.MANAGEMENT, "503 if the responding node has an alarm or a broken link")
             .accepts(Query.NODE);
     public static final Operation<Object> NAMED_NODE = get("healthchecks/node/{name}")
-            .expose(Tag.MANAGEMENT, "503 if this node is down, or has an alarm or a broken link");
+            .expose(Tag.MANAGEMENT, "503 if the named node is down, or has an alarm or a broken link");
     public static final Operation<Object> CHECK = get("health/checks/{check:" + CHECKS + "}")
-            .expose(Tag.MANAGEMENT, "503 if the check fails")
+            .expose(Tag.MANAGEMENT, "Runs the named health check; 503 if it fails")
             .accepts(Query.NODE);
     public static final Operation<Object> AUTH_BACKENDS = get("health/checks/auth-backends")
             .expose(Tag.MANAGEMENT, "503 if a node cannot use an LDAP, OAuth 2 or HTTP backend")
@@ -34,26 +34,27 @@ public final class HealthOperations {
     public static final Operation<Object> CONNECTION_LIMIT = get("health/checks/below-node-connection-limit")
             .exposeWithoutLogin("503 if the node has reached its connection limit. Needs no login");
     public static final Operation<Object> READY = get("health/checks/ready-to-serve-clients")
-            .exposeWithoutLogin("503 unless both of these checks pass and an AMQP port is open. Needs no login");
+            .exposeWithoutLogin(
+                    "503 unless the node is in service, is below its connection limit, and has an open AMQP port. Needs no login");
     public static final Operation<Object> CLUSTER_SIZE = get("health/checks/reached-target-cluster-size")
             .exposeWithoutLogin("503 while the cluster has too few members. Needs no login");
     public static final Operation<Object> METADATA = get("health/checks/metadata-store/initialized")
             .expose(Tag.MANAGEMENT, "503 unless the node has the cluster's metadata")
             .accepts(Query.NODE);
     public static final Operation<Object> METADATA_WITH_DATA = get("health/checks/metadata-store/initialized/with-data")
-            .expose(Tag.MANAGEMENT, "503 unless that metadata has a vhost")
+            .expose(Tag.MANAGEMENT, "503 unless the node has the cluster's metadata, with at least one vhost")
             .accepts(Query.NODE);
     public static final Operation<Object> ALL_LEADERS = get(LEADERS + "/all-vhosts")
             .expose(Tag.MANAGEMENT, "503 if a quorum queue has no responding leader")
             .accepts(Query.NODE);
     public static final Operation<Object> MATCHING_LEADERS = get(LEADERS + "/all-vhosts/pattern/{pattern}")
-            .expose(Tag.MANAGEMENT, "The same, for the queues whose names match")
+            .expose(Tag.MANAGEMENT, "503 if a quorum queue whose name matches has no responding leader")
             .accepts(Query.NODE);
     public static final Operation<Object> VHOST_LEADERS = get(LEADERS + "/vhost/{vhost}")
-            .expose(Tag.MANAGEMENT, "The same, for one vhost")
+            .expose(Tag.MANAGEMENT, "503 if a quorum queue of the vhost has no responding leader")
             .accepts(Query.NODE);
     public static final Operation<Object> MATCHING_VHOST_LEADERS = get(LEADERS + "/vhost/{vhost}/pattern/{pattern}")
-            .expose(Tag.MANAGEMENT, "The same, for the matching queues of one vhost")
+            .expose(Tag.MANAGEMENT, "503 if a matching quorum queue of the vhost has no responding leader")
             .accepts(Query.NODE);
     public static final Operation<Object> PORT = get("health/checks/port-listener/{port}")
             .expose(Tag.MANAGEMENT, "503 unless a listener has this port")

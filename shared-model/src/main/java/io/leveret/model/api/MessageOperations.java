@@ -22,13 +22,13 @@ public final class MessageOperations {
             .requires("count", "ackmode", "encoding")
             .returnsList(FetchedMessage.class)
             .refusesIgnored(Selectors.MESSAGES)
-            .expose(Tag.MANAGEMENT, "Gets messages")
+            .expose(Tag.MANAGEMENT, "Gets messages from the head of a queue, and requeues or removes them")
             .audited(Audit.action("get messages from", "queue"));
     public static final Operation<MessagePage> LIST = get("queues/{vhost}/{name}/messages", MessagePage.class)
             .expose(Tag.MANAGEMENT, "Reads, searches or counts messages without delivering them")
             .accepts(Query.BROWSE, Query.TRUNCATE, Query.MESSAGE_FILTER);
     public static final Operation<BrowsedMessage> GET = get("queues/{vhost}/{name}/messages/{id}", BrowsedMessage.class)
-            .expose(Tag.MANAGEMENT, "One message")
+            .expose(Tag.MANAGEMENT, "One message of a queue, without delivering it")
             .accepts(Query.TRUNCATE);
     public static final Operation<Object> BODY = get("queues/{vhost}/{name}/messages/{id}/body")
             .expose(Tag.MANAGEMENT, "Downloads the body of a message as a file");
@@ -42,13 +42,14 @@ public final class MessageOperations {
             .refusesIgnored("rate", "destination", "dest", "dest_queue", "destination_queue", "target", "to")
             .expose(Tag.MANAGEMENT, "Starts to move or delete messages of a queue")
             .accepts(Query.DRY_RUN)
-            .audited(Audit.action("{action}", "queue"));
+            .audited(Audit.action("{action}", "queue"))
+            .responds(201);
     public static final Operation<MoveView> EXTENDED_MOVE = post(
                     "queues/{vhost}/{name}/extended-moves", MoveRequest.class)
             .returns(MoveView.class)
             .audited(Audit.action("{action}", "queue"));
     public static final Operation<Void> CANCEL_MOVE = delete("queues/{vhost}/{name}/moves")
-            .forward(Tag.MANAGEMENT, "Cancels a move")
+            .forward(Tag.MANAGEMENT, "Cancels the move of messages from a queue")
             .audited(Audit.action("cancel the move from", "queue"));
     public static final Operation<List<TailedMessage>> TAIL = list("queues/{vhost}/{name}/tail", TailedMessage.class)
             .forward(Tag.MANAGEMENT, "The latest publishes to a queue");

@@ -17,16 +17,16 @@ public final class MigrationOperations {
             .body(BodyMode.RAW)
             .readOnly()
             .returns(MigrationReport.class)
-            .forward(Tag.ADMINISTRATOR, "Checks a RabbitMQ cluster (from), or the object definitions");
+            .forward(Tag.ADMINISTRATOR, "Checks whether a RabbitMQ cluster or a definitions file can be migrated");
     public static final Operation<MigrationReport> START = post("migration", Object.class)
             .body(BodyMode.RAW)
             .returns(MigrationReport.class)
             .refusesIgnored(Selectors.QUEUES)
-            .forward(Tag.ADMINISTRATOR, "Starts a migration from the HTTP API at this URL")
+            .forward(Tag.ADMINISTRATOR, "Starts a migration from a running RabbitMQ cluster")
             .audited(Audit.setting("start", "migration").named("migration"));
     public static final Operation<Void> DRAIN = post("migration/drain", DrainRequest.class)
             .refusesIgnored(Selectors.QUEUES)
-            .expose(Tag.ADMINISTRATOR, "Moves the backlog of the matching queues")
+            .expose(Tag.ADMINISTRATOR, "Moves the backlog of the migrating queues whose names match")
             .audited(Audit.setting("drain", "migration").named("migration"));
     public static final Operation<Void> REVERSE = post("migration/back")
             .refusesIgnored(Selectors.QUEUES)

@@ -39,6 +39,7 @@ public final class Operation<R> {
     private List<String> requiredFields = List.of();
     private final List<String> selectors = new ArrayList<>();
     private List<Query> query = List.of();
+    private List<Integer> statuses = List.of();
     private String description = "";
     private @Nullable Tag tag;
     private @Nullable Audit audit;
@@ -144,6 +145,12 @@ public final class Operation<R> {
         return this;
     }
 
+    /** Documents the {@link #statuses}, if they differ from the default. */
+    Operation<R> responds(Integer... codes) {
+        statuses = List.of(codes);
+        return this;
+    }
+
     Operation<R> audited(Audit rule) {
         audit = rule;
         return this;
@@ -223,6 +230,11 @@ public final class Operation<R> {
      */
     public List<String> selectors() {
         return List.copyOf(selectors);
+    }
+
+    /** Returns the status codes of a valid HTTP API request, by default 200 or 204. Only the first may have a body. */
+    public List<Integer> statuses() {
+        return statuses.isEmpty() ? List.of(responseType == Void.class ? 204 : 200) : statuses;
     }
 
     public String description() {

@@ -21,13 +21,14 @@ public final class ParameterOperations {
             .accepts(Query.PAGED);
     public static final Operation<List<ParameterView>> LIST_IN_VHOST = list(
                     "parameters/{component}/{vhost}", ParameterView.class)
-            .forward(Tag.POLICYMAKER, "Lists them in one vhost");
+            .forward(Tag.POLICYMAKER, "Lists the parameters of a component in a vhost");
     public static final Operation<ParameterView> GET =
             get("parameters/{component}/{vhost}/{name}", ParameterView.class).forward(Tag.POLICYMAKER, "One parameter");
     public static final Operation<Void> SET = put("parameters/{component}/{vhost}/{name}", Value.class)
             .requires("value")
             .forward(Tag.POLICYMAKER, "Sets a parameter")
-            .audited(Audit.setting("save", "{component} parameter"), GET);
+            .audited(Audit.setting("save", "{component} parameter"), GET)
+            .responds(201, 204);
     public static final Operation<Void> CLEAR = delete("parameters/{component}/{vhost}/{name}")
             .forward(Tag.POLICYMAKER, "Deletes a parameter")
             .audited(Audit.setting("delete", "{component} parameter"), GET);
@@ -40,7 +41,8 @@ public final class ParameterOperations {
     public static final Operation<Void> SET_GLOBAL = put("global-parameters/{name}", Value.class)
             .requires("value")
             .forward(Tag.POLICYMAKER, "Sets a global parameter")
-            .audited(Audit.setting("save", "global parameter"), GET_GLOBAL);
+            .audited(Audit.setting("save", "global parameter"), GET_GLOBAL)
+            .responds(201, 204);
     public static final Operation<Void> CLEAR_GLOBAL = delete("global-parameters/{name}")
             .forward(Tag.POLICYMAKER, "Deletes a global parameter")
             .audited(Audit.setting("delete", "global parameter"), GET_GLOBAL);

@@ -21,7 +21,8 @@ public final class PermissionOperations {
     public static final Operation<Void> SET = put("permissions/{vhost}/{user}", PermissionDeclaration.class)
             .requires("configure", "write", "read")
             .forward(Tag.ADMINISTRATOR, "Sets permissions")
-            .audited(Audit.setting("save", "permission").named("{user}"), GET);
+            .audited(Audit.setting("save", "permission").named("{user}"), GET)
+            .responds(201, 204);
     public static final Operation<Void> CLEAR = delete("permissions/{vhost}/{user}")
             .forward(Tag.ADMINISTRATOR, "Revokes permissions")
             .audited(Audit.setting("delete", "permission").named("{user}"), GET);
@@ -36,7 +37,8 @@ public final class PermissionOperations {
                     "topic-permissions/{vhost}/{user}", TopicPermissionDeclaration.class)
             .requires("exchange", "write", "read")
             .forward(Tag.ADMINISTRATOR, "Sets the topic permission for one exchange")
-            .audited(Audit.setting("save", "topic permission").named("{user}"), GET_TOPICS);
+            .audited(Audit.setting("save", "topic permission").named("{user}"), GET_TOPICS)
+            .responds(201, 204);
     public static final Operation<Void> CLEAR_TOPICS = delete("topic-permissions/{vhost}/{user}")
             .refusesIgnored("exchange")
             .forward(Tag.ADMINISTRATOR, "Clears the topic permissions for all exchanges")

@@ -52,12 +52,14 @@ public final class PolicyOperations {
                 .returns(PolicyPreview.class)
                 .expose(editor, "Sets one " + kind + "; a dry run previews its effect")
                 .accepts(Query.DRY_RUN)
-                .audited(Audit.setting("save", kind), get);
+                .audited(Audit.setting("save", kind), get)
+                .responds(200, 201, 204);
         delete = delete(path)
                 .returns(PolicyPreview.class)
                 .expose(editor, "Deletes one " + kind + "; a dry run previews the effect")
                 .accepts(Query.DRY_RUN)
-                .audited(Audit.setting("delete", kind), get);
+                .audited(Audit.setting("delete", kind), get)
+                .responds(200, 204);
         preview = post(root + "/preview", PolicyView.class).readOnly().returns(PolicyPreview.class);
         previewDeletion = get(path + "/deletion", PolicyPreview.class);
     }

@@ -27,7 +27,7 @@ public final class QueueOperations {
             .expose(Tag.MANAGEMENT, "Lists all queues")
             .accepts(Query.PAGED, Query.SAMPLES, Query.STATISTICS, Query.INTERNAL);
     public static final Operation<List<QueueView>> LIST_DETAILED = list("queues/detailed", QueueView.class)
-            .expose(Tag.MANAGEMENT, "The same list")
+            .expose(Tag.MANAGEMENT, "Lists all queues; an alias of /api/queues")
             .accepts(Query.PAGED, Query.SAMPLES, Query.STATISTICS);
     public static final Operation<List<QueueView>> LIST_IN_VHOST = list("queues/{vhost}", QueueView.class)
             .expose(Tag.MANAGEMENT, "Lists the queues of a vhost")
@@ -37,7 +37,8 @@ public final class QueueOperations {
             .accepts(Query.COLUMNS, Query.SAMPLES, Query.STATISTICS);
     public static final Operation<Void> DECLARE = put("queues/{vhost}/{name}", QueueDeclaration.class)
             .expose(Tag.MANAGEMENT, "Declares a queue")
-            .audited(Audit.action("save", "queue"), GET);
+            .audited(Audit.action("save", "queue"), GET)
+            .responds(201, 204);
     public static final Operation<Void> DELETE = delete("queues/{vhost}/{name}")
             .refusesIgnored(Selectors.MESSAGES)
             .refusesIgnored(Selectors.COUNT)
@@ -60,7 +61,7 @@ public final class QueueOperations {
             .forward(Tag.MANAGEMENT, "Pauses the deliveries of a queue")
             .audited(Audit.action("pause deliveries of", "queue").withBody());
     public static final Operation<Void> RESUME = put("queues/{vhost}/{name}/resume")
-            .forward(Tag.MANAGEMENT, "Resumes them")
+            .forward(Tag.MANAGEMENT, "Resumes the deliveries of a paused queue")
             .audited(Audit.action("resume deliveries of", "queue"));
     public static final Operation<Void> ACTION = post("queues/{vhost}/{name}/actions", QueueAction.class)
             .requires("action")
@@ -68,25 +69,29 @@ public final class QueueOperations {
             .audited(Audit.action("{action}", "queue"));
     public static final Operation<Void> MOVE_LEADER = put("queues/{vhost}/{name}/leader", LeaderRequest.class)
             .requires("node")
-            .forward(Tag.ADMINISTRATOR, "Moves the leader to a node")
+            .forward(Tag.ADMINISTRATOR, "Moves the leader of a queue to a node")
             .audited(Audit.action("move the leader of", "queue").withBody());
     public static final Operation<DiagnosisList> DIAGNOSES = get("diagnoses", DiagnosisList.class)
             .expose(Tag.MANAGEMENT, "The queues whose flow of messages has a problem, the worst first")
             .accepts(Query.LIMIT);
     public static final Operation<DiagnosisList> DIAGNOSES_IN_VHOST = get("diagnoses/{vhost}", DiagnosisList.class)
-            .expose(Tag.MANAGEMENT, "The same, for one vhost")
+            .expose(Tag.MANAGEMENT, "The queues of a vhost whose flow of messages has a problem, the worst first")
             .accepts(Query.LIMIT);
     public static final Operation<List<Object>> QUORUM_STATUS = list(
                     "queues/quorum/{vhost}/{name}/status", Object.class)
             .expose(Tag.MANAGEMENT, "The members of a quorum queue");
     public static final Operation<Void> ADD_REPLICA = post("queues/quorum/{vhost}/{name}/replicas/add")
-            .expose(Tag.MANAGEMENT, "Always 400: only the CLI changes the members");
-    public static final Operation<Void> DELETE_REPLICA =
-            delete("queues/quorum/{vhost}/{name}/replicas/delete").expose(Tag.MANAGEMENT, "Always 400");
-    public static final Operation<Void> GROW =
-            post("queues/quorum/replicas/on/{node}/grow").expose(Tag.MANAGEMENT, "Always 400");
-    public static final Operation<Void> SHRINK =
-            delete("queues/quorum/replicas/on/{node}/shrink").expose(Tag.MANAGEMENT, "Always 400");
+            .expose(Tag.MANAGEMENT, "Always 400: only the CLI adds a member to a quorum queue")
+            .responds(400);
+    public static final Operation<Void> DELETE_REPLICA = delete("queues/quorum/{vhost}/{name}/replicas/delete")
+            .expose(Tag.MANAGEMENT, "Always 400: only the CLI removes a member from a quorum queue")
+            .responds(400);
+    public static final Operation<Void> GROW = post("queues/quorum/replicas/on/{node}/grow")
+            .expose(Tag.MANAGEMENT, "Always 400: only the CLI adds a node to quorum queues")
+            .responds(400);
+    public static final Operation<Void> SHRINK = delete("queues/quorum/replicas/on/{node}/shrink")
+            .expose(Tag.MANAGEMENT, "Always 400: only the CLI removes a node from quorum queues")
+            .responds(400);
     public static final Operation<Void> ADD_MEMBER = put("queues/{vhost}/{name}/members/{node}")
             .operatorOnly()
             .audited(Audit.action("add a member to", "queue"));

@@ -19,26 +19,24 @@ public final class StandbyOperations {
     public static final Operation<Void> FOLLOW = put("standby/{vhost}", Object.class)
             .body(BodyMode.RAW)
             .refusesIgnored("queue", "pattern")
-            .forward(
-                    Tag.ADMINISTRATOR,
-                    "Makes the vhost a passive copy. The body has the list uris, and optionally force")
-            .audited(Audit.setting("follow", "replication").named("{vhost}"));
+            .forward(Tag.ADMINISTRATOR, "Makes a vhost a passive copy of the one in another cluster")
+            .audited(Audit.setting("follow", "replication").named("{vhost}"))
+            .responds(200);
     public static final Operation<Void> PROMOTE = post("standby/{vhost}/promote")
             .refusesIgnored("queue", "pattern")
-            .forward(Tag.ADMINISTRATOR, "Makes a passive vhost active")
-            .audited(Audit.setting("promote", "replication").named("{vhost}"));
+            .forward(Tag.ADMINISTRATOR, "Makes a passive vhost active, and returns its previous replication state")
+            .audited(Audit.setting("promote", "replication").named("{vhost}"))
+            .responds(200);
     public static final Operation<Void> SWITCH_OVER = post("standby/{vhost}/switchover", Object.class)
             .body(BodyMode.RAW)
             .refusesIgnored("queue", "pattern")
-            .forward(Tag.ADMINISTRATOR, "Swaps the roles of both clusters. The body may have the list uris")
+            .forward(Tag.ADMINISTRATOR, "Swaps the roles of the active and the passive cluster for a vhost")
             .audited(Audit.setting("switchover", "replication").named("{vhost}"));
     public static final Operation<VerificationView> VERIFY = post("standby/{vhost}/verify", Object.class)
             .body(BodyMode.RAW)
             .readOnly()
             .returns(VerificationView.class)
-            .forward(
-                    Tag.ADMINISTRATOR,
-                    "One step of the comparison with the active cluster. The body may have queue, and the last step's cursor");
+            .forward(Tag.ADMINISTRATOR, "Runs one step of the comparison of a passive vhost with the active one");
     public static final Operation<Void> FORGET = post("standby/{vhost}/forget")
             .forward(Tag.ADMINISTRATOR, "Deletes the URIs of the other cluster from an active vhost")
             .audited(Audit.setting("forget", "replication").named("{vhost}"));

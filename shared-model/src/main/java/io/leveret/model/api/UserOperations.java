@@ -33,7 +33,8 @@ public final class UserOperations {
             .accepts(Query.COLUMNS);
     public static final Operation<Void> SAVE = put("users/{name}", UserDeclaration.class)
             .expose(Tag.ADMINISTRATOR, "Creates or changes a user")
-            .audited(Audit.setting("save", "user"), GET);
+            .audited(Audit.setting("save", "user"), GET)
+            .responds(201, 204);
     public static final Operation<Void> DELETE = delete("users/{name}")
             .forward(Tag.ADMINISTRATOR, "Deletes a user")
             .audited(Audit.setting("delete", "user"), GET);
@@ -49,10 +50,10 @@ public final class UserOperations {
             list("user-limits/{name}", UserLimitsView.class).expose(Tag.MANAGEMENT, "The limits of a user");
     public static final Operation<Void> SET_LIMIT = put("user-limits/{name}/{limit}", Value.class)
             .requires("value")
-            .forward(Tag.ADMINISTRATOR, "Sets max-connections or max-channels")
+            .forward(Tag.ADMINISTRATOR, "Sets max-connections or max-channels for a user")
             .audited(Audit.setting("set {limit} of", "user limit").named("{name}: {limit}"), LIMITS);
     public static final Operation<Void> CLEAR_LIMIT = delete("user-limits/{name}/{limit}")
-            .forward(Tag.ADMINISTRATOR, "Clears a limit")
+            .forward(Tag.ADMINISTRATOR, "Clears a limit of a user")
             .audited(Audit.setting("clear {limit} of", "user limit").named("{name}: {limit}"), LIMITS);
 
     private UserOperations() {}

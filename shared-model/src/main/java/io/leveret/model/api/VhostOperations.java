@@ -26,7 +26,8 @@ public final class VhostOperations {
             .accepts(Query.COLUMNS, Query.SAMPLES);
     public static final Operation<Void> SAVE = put("vhosts/{vhost}", VhostDeclaration.class)
             .forward(Tag.ADMINISTRATOR, "Creates or changes a vhost")
-            .audited(Audit.setting("save", "vhost").named("{vhost}"), GET);
+            .audited(Audit.setting("save", "vhost").named("{vhost}"), GET)
+            .responds(201, 204);
     public static final Operation<Void> DELETE = delete("vhosts/{vhost}")
             .refusesIgnored("if-empty", "if-unused")
             .forward(Tag.ADMINISTRATOR, "Deletes a vhost with all that it has; 412 if it is protected")
@@ -35,7 +36,7 @@ public final class VhostOperations {
             .forward(Tag.ADMINISTRATOR, "Protects a vhost from deletion")
             .audited(Audit.setting("protect", "vhost").named("{vhost}"), GET);
     public static final Operation<Void> UNPROTECT = delete("vhosts/{vhost}/deletion/protection")
-            .forward(Tag.ADMINISTRATOR, "Removes that protection")
+            .forward(Tag.ADMINISTRATOR, "Removes the deletion protection of a vhost")
             .audited(Audit.setting("unprotect", "vhost").named("{vhost}"), GET);
     public static final Operation<Void> START = post("vhosts/{vhost}/start/{node}")
             .expose(Tag.ADMINISTRATOR, "Checks that the node runs; vhosts never stop by themselves");
@@ -58,10 +59,10 @@ public final class VhostOperations {
             list("vhost-limits/{vhost}", VhostLimitsView.class).forward(Tag.MANAGEMENT, "The limits of a vhost");
     public static final Operation<Void> SET_LIMIT = put("vhost-limits/{vhost}/{limit}", Value.class)
             .requires("value")
-            .forward(Tag.ADMINISTRATOR, "Sets max-connections or max-queues")
+            .forward(Tag.ADMINISTRATOR, "Sets max-connections or max-queues for a vhost")
             .audited(Audit.setting("set {limit} of", "vhost limit").named("{limit}"), LIMITS);
     public static final Operation<Void> CLEAR_LIMIT = delete("vhost-limits/{vhost}/{limit}")
-            .forward(Tag.ADMINISTRATOR, "Clears a limit")
+            .forward(Tag.ADMINISTRATOR, "Clears a limit of a vhost")
             .audited(Audit.setting("clear {limit} of", "vhost limit").named("{limit}"), LIMITS);
 
     private VhostOperations() {}

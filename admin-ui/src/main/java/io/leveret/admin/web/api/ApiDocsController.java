@@ -1,8 +1,12 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.security.PublicEndpoint;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.Operations;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -10,6 +14,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
+import tools.jackson.databind.JsonNode;
 
 /** Serves the HTTP API's documentation as HTML and OpenAPI, and redirects RabbitMQ's documentation URLs to it. */
 @Controller
@@ -33,9 +38,12 @@ class ApiDocsController {
 
     @GetMapping("/api/openapi.json")
     @PublicEndpoint
-    ResponseEntity<Object> openApi(HttpServletRequest request) {
-        return ResponseEntity.ok()
-                .contentType(MediaType.APPLICATION_JSON)
-                .body(OpenApiGenerator.of(request.getContextPath()));
+    ResponseEntity<Object> openApi(HttpServletRequest request) throws IOException {
+        JsonNode document =
+                Json.parse(new ClassPathResource("openapi.json").getContentAsString(StandardCharsets.UTF_8));
+        if (!request.getContextPath().isEmpty()) {
+            document.withObject("/servers/0").put("url", request.getContextPath());
+        }
+        return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(document);
     }
 }

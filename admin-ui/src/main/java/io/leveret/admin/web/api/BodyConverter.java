@@ -44,7 +44,7 @@ public final class BodyConverter {
                 : List.of();
     }
 
-    static String fieldName(RecordComponent component) {
+    private static String fieldName(RecordComponent component) {
         JsonProperty property = component.getAccessor().getAnnotation(JsonProperty.class);
         return property == null ? component.getName() : property.value();
     }

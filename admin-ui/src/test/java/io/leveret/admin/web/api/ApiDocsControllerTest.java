@@ -27,7 +27,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import tools.jackson.databind.JsonNode;
 
 /** Holds the served OpenAPI description to the routes of the running admin. */
-class OpenApiGeneratorTest extends AdminTest {
+class ApiDocsControllerTest extends AdminTest {
     @Autowired
     @Qualifier("requestMappingHandlerMapping")
     private RequestMappingHandlerMapping handlers;
@@ -103,7 +103,7 @@ class OpenApiGeneratorTest extends AdminTest {
         JsonNode queue = description.at("/components/schemas/Queue/properties");
         assertThat(queue.propertyNames())
                 .containsAll(Json.toTree(Samples.queues().get(0)).propertyNames());
-        assertThat(queue.path("policy")).hasToString("{\"nullable\":true,\"type\":\"string\"}");
+        assertThat(queue.at("/policy/nullable").asBoolean()).isTrue();
         assertThat(description.findValuesAsString("$ref"))
                 .allSatisfy(
                         target -> assertThat(description.at(target.substring(1)).isObject())
