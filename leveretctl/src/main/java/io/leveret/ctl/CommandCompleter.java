@@ -11,7 +11,14 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
 import io.leveret.ctl.verb.process.LogVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -107,28 +114,31 @@ public final class CommandCompleter {
             case "formatter" -> Listing.FORMATTERS;
             case "log_level" -> LogVerbs.LEVELS;
             case "apply-to" -> List.of("all", "exchanges", "queues");
-            case "node", "seed_node", "existing_cluster_member_node" -> fetchNames("nodes");
-            case "id" -> fetchField("id", "node", "process", "set-aside");
-            case "vhost" -> fetchNames("vhosts");
-            case "user", "username" -> fetchNames("users");
-            case "queue" -> fetchNames("queues", vhost);
-            case "exchange" -> fetchNames("exchanges", vhost);
-            case "name" -> words.get(0).matches("(set|clear)_policy") ? fetchNames("policies", vhost) : List.of();
+            case "node", "seed_node", "existing_cluster_member_node" -> fetchNames(NodeOperations.LIST.at());
+            case "id" -> fetchField("id", ProcessOperations.SET_ASIDE.at());
+            case "vhost" -> fetchNames(VhostOperations.LIST.at());
+            case "user", "username" -> fetchNames(UserOperations.LIST.at());
+            case "queue" -> fetchNames(QueueOperations.LIST_IN_VHOST.at(vhost));
+            case "exchange" -> fetchNames(ExchangeOperations.LIST_IN_VHOST.at(vhost));
+            case "name" ->
+                words.get(0).matches("(set|clear)_policy")
+                        ? fetchNames(PolicyOperations.POLICIES.listInVhost.at(vhost))
+                        : List.of();
             default -> List.of();
         };
     }
 
-    private List<String> fetchNames(String... path) {
-        return fetchField("name", path);
+    private List<String> fetchNames(Call<?> request) {
+        return fetchField("name", request);
     }
 
-    private List<String> fetchField(String field, String... path) {
+    private List<String> fetchField(String field, Call<?> request) {
         options.put("timeout", TIMEOUT_SECONDS);
         try {
             ControlClient client = callFactory
                     .apply(new CommandLineParser.ParsedArgs(List.of(), options))
                     .client();
-            return client.get(PercentEncoding.path(path) + "?disable_stats=true").values().stream()
+            return client.send(request.withoutStats()).values().stream()
                     .map(element -> element.path(field).asString(""))
                     .toList();
         } catch (CtlException | UsageException | NodeUnreachableException e) {

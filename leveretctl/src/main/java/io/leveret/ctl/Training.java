@@ -2,6 +2,7 @@ package io.leveret.ctl;
 
 import com.sun.net.httpserver.HttpServer;
 import io.leveret.ctl.client.ControlClient;
+import io.leveret.model.api.Operations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -55,6 +56,8 @@ public final class Training {
             LeveretCtl program = new LeveretCtl(settings, nullStream, nullStream);
             // Load Jackson's JsonMapper too, which only the commands that deserialize records need.
             ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(STUB_RESPONSE), List.class);
+            // Archive every declaration, including those that only other commands load.
+            Operations.all();
             COMMANDS.forEach(command -> program.run(command.split(" ")));
         } finally {
             node.stop(0);

@@ -32,6 +32,10 @@ class FastStartTest extends CtlTest {
                 .anyMatch(line -> line.contains("/SunJCE'"))
                 .filteredOn(line -> line.matches(".*/(SunEC|JsonMapper)'.*"))
                 .isEmpty();
+        assertThat(log.lines().filter(line -> line.matches(".*Initializing 'io/leveret/model/api/\\w*Operations'.*")))
+                .singleElement()
+                .asString()
+                .contains("/ProcessOperations'");
     }
 
     @Test

@@ -6,7 +6,10 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ParameterOperations;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -22,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class BackupRestorer {
     /** The import endpoint in restore mode, which, unlike a normal import, also creates server-named queues. */
-    private static final String IMPORT_PATH = "/definitions?restore=true";
+    private static final Call<?> IMPORT = DefinitionOperations.IMPORT.at().with("restore", "true");
 
     private static final int MAX_REDECLARATIONS = 3;
     private static final String BINARY_KEYS_FLAG = "binary_routing_keys";
@@ -41,7 +44,7 @@ public final class BackupRestorer {
 
     /** Checks the feature flag here, because a node of release 1.2.0 would ignore the bytes of the keys. */
     private void requireBinaryKeySupport() {
-        if (call.client().get("/feature-flags").values().stream()
+        if (call.send(ClusterOperations.LIST_FEATURES.at()).values().stream()
                 .noneMatch(flag -> flag.path("name").asString("").equals(BINARY_KEYS_FLAG)
                         && flag.path("state").asString("").equals("enabled"))) {
             throw CtlException.error(
@@ -69,7 +72,7 @@ public final class BackupRestorer {
         if (!previousRun.has("id")) {
             queues.forEach(BackupRestorer::requireEmpty);
         }
-        call.call("POST", IMPORT_PATH, withoutBridges(definitions));
+        call.send(IMPORT.withBody(withoutBridges(definitions)));
         saveProgress(id, finishedQueues, false);
         for (QueueRestorer queue : queues) {
             restoreQueue(queue, definitions);
@@ -92,7 +95,7 @@ public final class BackupRestorer {
             }
         }
         requireComplete(queues);
-        call.call("POST", IMPORT_PATH, definitions);
+        call.send(IMPORT.withBody(definitions));
         saveProgress(id, finishedQueues, true);
         call.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
@@ -101,7 +104,7 @@ public final class BackupRestorer {
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
         queue.sendMissing(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
-            call.call("POST", IMPORT_PATH, withOnlyQueue(queue.saved(), definitions));
+            call.send(IMPORT.withBody(withOnlyQueue(queue.saved(), definitions)));
             queue.sendMissing(directory);
         }
     }
@@ -134,8 +137,7 @@ public final class BackupRestorer {
     }
 
     private JsonNode loadPreviousRun() {
-        ControlClient.Response response =
-                call.request("GET", PercentEncoding.path("global-parameters", progressKey), null);
+        ControlClient.Response response = call.request(ParameterOperations.GET_GLOBAL.at(progressKey));
         if (response.isMissing()) {
             return ValueFormatter.newObject();
         }
@@ -186,7 +188,7 @@ public final class BackupRestorer {
 
     private void saveProgress(long id, int finishedQueues, boolean isComplete) {
         Map<String, Object> progress = Map.of("id", id, "queues", finishedQueues, "complete", isComplete);
-        call.call("PUT", PercentEncoding.path("global-parameters", progressKey), Map.of("value", progress));
+        call.send(ParameterOperations.SET_GLOBAL.at(progressKey).withBody(Map.of("value", progress)));
     }
 
     /** Removes shovels and federation, which are imported last so that they cannot add messages during the restore. */

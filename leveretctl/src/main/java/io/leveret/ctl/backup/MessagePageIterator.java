@@ -70,7 +70,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     }
 
     private JsonNode read(long offset) {
-        Response response = queue.send("read?offset=" + offset, cursor);
+        Response response = queue.read(offset, cursor);
         if (response.status() == QueueBackupClient.GONE) {
             isQueueDeleted = true;
             return ValueFormatter.newObject();

@@ -3,7 +3,8 @@ package io.leveret.ctl.backup;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Invocation;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation.Call;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
@@ -28,11 +29,19 @@ final class QueueBackupClient {
         this.name = name;
     }
 
+    Response read(long offset, Object cursor) {
+        return send(MessageOperations.BACKUP_READ.at(vhost, name).with("offset", String.valueOf(offset)), cursor);
+    }
+
+    Response restore(Object body) {
+        return send(MessageOperations.BACKUP_RESTORE.at(vhost, name), body);
+    }
+
     /** Sends a backup or restore request, and retries while the queue has no leader or an alarm is active. */
-    Response send(String action, Object body) {
+    private Response send(Call<?> request, Object body) {
         return Await.retry(
                 Await.timeoutSeconds(call, RETRY_TIMEOUT_SECONDS),
-                () -> call.request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
+                () -> call.request(request.withBody(body)),
                 response -> response.status() != UNAVAILABLE && response.status() != GATEWAY_TIMEOUT);
     }
 

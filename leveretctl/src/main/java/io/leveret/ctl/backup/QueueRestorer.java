@@ -100,7 +100,7 @@ final class QueueRestorer {
     }
 
     private boolean send(long first, Iterable<JsonNode> messages) {
-        Response result = queue.send("restore", Map.of("restore", restoreId, "first", first, "messages", messages));
+        Response result = queue.restore(Map.of("restore", restoreId, "first", first, "messages", messages));
         isMissing = result.status() == QueueBackupClient.GONE;
         error = QueueBackupClient.errorOf(result, "restored");
         restored = isMissing ? 0 : result.body().path("restored").asLong(restored);

@@ -2,6 +2,8 @@ package io.leveret.ctl.client;
 
 import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
@@ -13,7 +15,6 @@ import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
@@ -69,7 +70,7 @@ public final class ControlClient {
     public ControlClient locateOnHost(boolean isRequired) {
         JsonNode cluster;
         try {
-            cluster = request("GET", "/node/process/cluster", null).body();
+            cluster = request(ProcessOperations.DISCOVER.at()).body();
         } catch (NodeUnreachableException | CtlException e) {
             return this; // the command reports the failure, or waits for the node
         }
@@ -150,7 +151,7 @@ public final class ControlClient {
 
     /** Fetches the state of the node's process, such as {@code starting}. */
     public String state() {
-        return request("GET", "/node/process", null).body().path("state").asString("");
+        return request(ProcessOperations.STATE.at()).body().path("state").asString("");
     }
 
     /** Whether the broker is running. Returns false if the node is unreachable. */
@@ -162,22 +163,16 @@ public final class ControlClient {
         }
     }
 
-    /** Sends a GET request and returns the body. Throws if the response is not successful. */
-    public JsonNode get(String path) {
-        return requireOk(request("GET", path, null)).body();
+    /** Sends a request and returns the body. Throws if the response is not successful. */
+    public JsonNode send(Call<?> request) {
+        return requireOk(request(request)).body();
     }
 
-    /** Sends a request and returns the response. {@code body} is a JSON tree, map or list, or null for none. */
-    public Response request(String method, String path, @Nullable Object body) {
-        return request(method, path, body, "");
-    }
-
-    /** Sends a request. If it closes connections, their clients receive {@code reason}, which may be empty. */
-    public Response request(String method, String path, @Nullable Object body, String reason) {
-        byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
+    /** Sends a request and returns the response, whatever its status. */
+    public Response request(Call<?> request) {
         Response response;
         try {
-            response = send(method, path, bytes, reason);
+            response = exchange(request);
         } catch (SocketTimeoutException e) {
             throw new CtlException(
                     CtlException.TIMED_OUT,
@@ -215,14 +210,16 @@ public final class ControlClient {
                                 : ""));
     }
 
-    private Response send(String method, String path, byte[] body, String reason) throws IOException {
+    private Response exchange(Call<?> call) throws IOException {
+        byte[] body = call.body() == null ? new byte[0] : JSON.writeValueAsBytes(call.body());
+        Duration timeout = Duration.ofMillis(timeoutMillis);
         ControlRequest request = ControlRequest.of(
-                        address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
-                .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
+                        address.authority(), call.operation().method(), call.target(), body, timeout)
+                .withHeaders(call.headers());
         ControlResponse raw = signedClient().send(request, UrlTransport::send);
         missingNodes.addAll(MissingNodes.parse(raw.header(MissingNodes.HEADER)));
-        return new Response(
-                raw.status(), parseOrMissing(raw.body()), ControlVersion.of(raw.header(ControlVersion.HEADER)), path);
+        int version = ControlVersion.of(raw.header(ControlVersion.HEADER));
+        return new Response(raw.status(), parseOrMissing(raw.body()), version, call.path());
     }
 
     private synchronized SignedClient signedClient() {

@@ -4,6 +4,8 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.NodeAddress;
 import io.leveret.ctl.client.UsageException;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation.Call;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.List;
@@ -153,17 +155,32 @@ public record Invocation(
 
     /** Checks that the node is running, and only then prints what the command is about to do, as rabbitmqctl does. */
     public void announce(String message) {
-        client.get("/node");
+        requireRunning();
         printInfo(message);
     }
 
+    /** Throws unless the broker is running on the target node. */
+    public void requireRunning() {
+        send(LocalOperations.STATE.at());
+    }
+
+    /** Adds those of the named options that are present to a request, as query parameters. */
+    public Call<?> withOptions(Call<?> request, String... names) {
+        Call<?> result = request;
+        for (String name : names) {
+            String value = option(name);
+            result = value == null ? result : result.with(name, value);
+        }
+        return result;
+    }
+
     /** Sends a request to the target node, and returns its response whatever the status. */
-    public ControlClient.Response request(String method, String path, @Nullable Object body) {
-        return client.request(method, path, body);
+    public ControlClient.Response request(Call<?> request) {
+        return client.request(request);
     }
 
     /** Sends a request to the target node, and returns the body. Throws if the response is not successful. */
-    public JsonNode call(String method, String path, @Nullable Object body) {
-        return ControlClient.requireOk(request(method, path, body)).body();
+    public JsonNode send(Call<?> request) {
+        return client.send(request);
     }
 }

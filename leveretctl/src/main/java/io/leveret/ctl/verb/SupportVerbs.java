@@ -6,8 +6,11 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.UriPasswords;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.VhostOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -109,7 +112,7 @@ final class SupportVerbs {
     }
 
     private static void report(Invocation call, List<Verb> verbs) {
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        JsonNode vhosts = call.send(VhostOperations.LIST.at().withoutStats());
         call.printInfo("Reporting server status of node " + call.node() + " ...\n");
         GLOBAL_SECTIONS.forEach(name -> printSection(call, verbs, name, Map.of()));
         for (JsonNode vhost : vhosts) {
@@ -142,11 +145,11 @@ final class SupportVerbs {
     }
 
     private static void printEnvironment(Invocation call) {
-        JsonNode node = call.client().get(PercentEncoding.path("nodes", call.node()));
+        JsonNode node = call.send(NodeOperations.GET.at(call.node()));
         ObjectNode limits = ValueFormatter.newObject();
         LIMITS.stream().filter(node::has).forEach(name -> limits.set(name, node.path(name)));
         ObjectNode applications = ValueFormatter.newObject().set("rabbit", limits);
-        applications.set("leveret", call.client().get("/node/settings"));
+        applications.set("leveret", call.send(LocalOperations.SETTINGS.at()));
         call.printInfo("Application environment of node " + call.node() + " ...");
         call.printResult(
                 applications.properties().stream()
@@ -162,7 +165,7 @@ final class SupportVerbs {
     }
 
     private static void printRuntimeVersion(Invocation call) {
-        JsonNode overview = call.client().get("/overview");
+        JsonNode overview = call.send(ClusterOperations.OVERVIEW.at());
         printValue(
                 call,
                 "Asking node " + call.node() + " for its Erlang/OTP version...",
@@ -171,7 +174,7 @@ final class SupportVerbs {
     }
 
     private static void printPeers(Invocation call) {
-        List<String> names = call.client().get("/nodes").values().stream()
+        List<String> names = call.send(NodeOperations.LIST.at()).values().stream()
                 .map(node -> node.path("name").asString(""))
                 .toList();
         call.printInfo("Discovering peers nodes ...");

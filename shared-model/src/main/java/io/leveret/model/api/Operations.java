@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Lists the declared operations. This loads every declaration, so the CLI does not use it. Thread-safe. */
+/** Lists the declared operations. This loads every declaration, so CLI commands do not use it. Thread-safe. */
 public final class Operations {
     private static final Map<String, List<Operation<?>>> BY_TOPIC = new LinkedHashMap<>();
 

@@ -8,11 +8,12 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.SecretInput;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation.Call;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,12 +51,18 @@ public final class AuthBackendVerbs {
     }
 
     private static void explain(Invocation call) {
-        String path = "/explain-login" + buildQuery(call);
+        if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
+            throw UsageException.badArgument("--routing-key needs --exchange");
+        }
+        Call<?> request = AuthOperations.EXPLAIN.at();
+        if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
+            request = call.withOptions(request.with("vhost", call.vhost()), QUEUE, EXCHANGE, ROUTING_KEY);
+        }
         // Fail before prompting for a password if the node is down.
-        call.client().get("/node");
+        call.requireRunning();
         String user = call.args().isEmpty() ? "" : call.arg(0);
         ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(call.err()));
-        JsonNode explanation = call.call("POST", path, credentials);
+        JsonNode explanation = call.send(request.withBody(credentials));
         if (call.isJson()) {
             call.print(explanation);
         } else {
@@ -68,23 +75,6 @@ public final class AuthBackendVerbs {
         } else if (!isAccepted) {
             throw CtlException.error(CtlException.DATA_ERROR, "The login is refused");
         }
-    }
-
-    private static String buildQuery(Invocation call) {
-        if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
-            throw UsageException.badArgument("--routing-key needs --exchange");
-        }
-        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
-            query.add("vhost=" + PercentEncoding.encode(call.vhost()));
-        }
-        for (String name : List.of(QUEUE, EXCHANGE, ROUTING_KEY)) {
-            String value = call.option(name);
-            if (value != null) {
-                query.add(name + "=" + PercentEncoding.encode(value));
-            }
-        }
-        return query.toString();
     }
 
     private static boolean hasOutage(JsonNode results) {
@@ -129,7 +119,7 @@ public final class AuthBackendVerbs {
 
     private static void check(Invocation call) {
         boolean allNodes = call.has("all-nodes");
-        JsonNode backends = call.client().get(allNodes ? "/auth-backends" : "/node/auth-backends");
+        JsonNode backends = call.send((allNodes ? AuthOperations.BACKENDS : LocalOperations.AUTH_BACKENDS).at());
         call.printInfo(
                 "Checking the authentication backends of " + (allNodes ? "all nodes" : "node " + call.node()) + " ...");
         String lines =

@@ -5,7 +5,9 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -40,23 +42,22 @@ public final class LoginVerbs {
                         "enable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by user and remote address (default)",
-                        call -> setSourceTracking(call, "PUT", "Enabling")),
+                        call -> setSourceTracking(call, LocalOperations.TRACK_LOGINS, "Enabling")),
                 Verb.of(
                         "disable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by protocol only",
-                        call -> setSourceTracking(call, "DELETE", "Disabling")));
+                        call -> setSourceTracking(call, LocalOperations.UNTRACK_LOGINS, "Disabling")));
     }
 
-    private static void setSourceTracking(Invocation call, String method, String progressVerb) {
-        call.call(method, "/node/login-sources", null);
+    private static void setSourceTracking(Invocation call, Operation<?> operation, String progressVerb) {
+        call.send(operation.at());
         call.printInfo(progressVerb + " authentication attempt source tracking ...");
     }
 
     private static void list(Invocation call) {
         boolean isBySource = call.has("by-source");
-        String path = PercentEncoding.path("auth", "attempts", call.node());
-        JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
+        JsonNode rows = call.send((isBySource ? AuthOperations.SOURCES : AuthOperations.ATTEMPTS).at(call.node()));
         // The line break in this message is deliberate, because existing scripts expect it.
         call.printInfo("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
         if (rows.isEmpty()) {
@@ -67,7 +68,7 @@ public final class LoginVerbs {
     }
 
     private static void resetAttempts(Invocation call) {
-        call.call("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null);
+        call.send(AuthOperations.RESET_ATTEMPTS.at(call.node()));
         call.printInfo("Reset auth attempt metrics on node " + call.node() + " ...");
     }
 }

@@ -9,7 +9,11 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PermissionOperations;
+import io.leveret.model.api.UserOperations;
+import io.leveret.model.api.VhostOperations;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,20 +43,23 @@ public final class PermissionVerbs {
                                 "list_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user permissions in a virtual host",
-                                call -> listForVhost(call, "permissions", "permissions", COLUMNS_BY_USER))
+                                call -> listForVhost(call, VhostOperations.PERMISSIONS, "permissions", COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists topic permissions in a virtual host",
                                 call -> listForVhost(
-                                        call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_USER))
+                                        call,
+                                        VhostOperations.TOPIC_PERMISSIONS,
+                                        "topic permissions",
+                                        TOPIC_COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_user_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists permissions of a user across all virtual hosts",
-                                call -> listForUser(call, "permissions", "permissions", COLUMNS_BY_VHOST)
+                                call -> listForUser(call, UserOperations.PERMISSIONS, "permissions", COLUMNS_BY_VHOST)
                                         .printList())
                         .withArguments("<username>"),
                 Verb.of(
@@ -60,7 +67,10 @@ public final class PermissionVerbs {
                                 Group.ACCESS_CONTROL,
                                 "Lists user topic permissions",
                                 call -> listForUser(
-                                                call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_VHOST)
+                                                call,
+                                                UserOperations.TOPIC_PERMISSIONS,
+                                                "topic permissions",
+                                                TOPIC_COLUMNS_BY_VHOST)
                                         .printWithoutHeader())
                         .withArguments("<username>"));
     }
@@ -104,7 +114,7 @@ public final class PermissionVerbs {
     }
 
     private static void checkUserExists(Invocation call) {
-        Response user = call.request("GET", PercentEncoding.path("users", call.arg(0)), null);
+        Response user = call.request(UserOperations.GET.at(call.arg(0)));
         if (user.isMissing()) {
             throw CtlException.error(CtlException.NO_USER, "User " + call.arg(0) + " does not exist");
         }
@@ -113,7 +123,7 @@ public final class PermissionVerbs {
     /** Fails if the user or the vhost does not exist, with a different message and exit code for each case. */
     private static void checkUserAndVhostExist(Invocation call) {
         checkUserExists(call);
-        Response vhost = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null);
+        Response vhost = call.request(VhostOperations.GET.at(call.vhost()));
         if (vhost.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
         }
@@ -126,7 +136,7 @@ public final class PermissionVerbs {
     }
 
     private static void setGlobally(Invocation call) {
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        JsonNode vhosts = call.send(VhostOperations.LIST.at().withoutStats());
         call.printInfo("Setting permissions for user \"" + call.arg(0) + "\" in all virtual hosts ...");
         checkUserExists(call);
         vhosts.forEach(vhost -> putPermissions(call, vhost.path("name").asString("")));
@@ -137,7 +147,8 @@ public final class PermissionVerbs {
                 .put("configure", call.arg(1))
                 .put("write", call.arg(2))
                 .put("read", call.arg(3));
-        requireAccepted(call.request("PUT", PercentEncoding.path("permissions", vhost, call.arg(0)), body));
+        requireAccepted(
+                call.request(PermissionOperations.SET.at(vhost, call.arg(0)).withBody(body)));
     }
 
     /** Throws on an error response. An invalid regex is reported in RabbitMQ's format, which scripts expect. */
@@ -160,39 +171,39 @@ public final class PermissionVerbs {
                 .put("exchange", call.arg(1))
                 .put("write", call.arg(2))
                 .put("read", call.arg(3));
-        requireAccepted(
-                call.request("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)), body));
+        requireAccepted(call.request(
+                PermissionOperations.SET_TOPIC.at(call.vhost(), call.arg(0)).withBody(body)));
     }
 
     private static void clear(Invocation call) {
         call.announce("Clearing permissions for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkUserAndVhostExist(call);
 
-        call.request("DELETE", PercentEncoding.path("permissions", call.vhost(), call.arg(0)), null)
-                .requireOkOrMissing();
+        call.request(PermissionOperations.CLEAR.at(call.vhost(), call.arg(0))).requireOkOrMissing();
     }
 
     private static void clearTopic(Invocation call) {
-        call.client().get("/node");
+        call.requireRunning();
         boolean hasExchange = call.args().size() > 1;
         call.printInfo("Clearing topic permissions " + (hasExchange ? "on \"" + call.arg(1) + "\" " : "")
                 + "for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkUserAndVhostExist(call);
-        String exchange = hasExchange ? PercentEncoding.path(call.arg(1)) : "";
-        call.request("DELETE", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)) + exchange, null)
-                .requireOkOrMissing();
+        Call<?> request = hasExchange
+                ? PermissionOperations.CLEAR_TOPIC.at(call.vhost(), call.arg(0), call.arg(1))
+                : PermissionOperations.CLEAR_TOPICS.at(call.vhost(), call.arg(0));
+        call.request(request).requireOkOrMissing();
     }
 
-    private static void listForVhost(Invocation call, String kind, String label, List<String> columns) {
-        Response response = call.request("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
+    private static void listForVhost(Invocation call, Operation<?> operation, String label, List<String> columns) {
+        Response response = call.request(operation.at(call.vhost()));
         call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
         new Listing(call, columns)
                 .addAll(response.bodyOrThrow(CtlException.noVhost(call.vhost())))
                 .printList();
     }
 
-    private static Listing listForUser(Invocation call, String kind, String label, List<String> columns) {
-        Response response = call.request("GET", PercentEncoding.path("users", call.arg(0), kind), null);
+    private static Listing listForUser(Invocation call, Operation<?> operation, String label, List<String> columns) {
+        Response response = call.request(operation.at(call.arg(0)));
         call.printInfo("Listing " + label + " for user \"" + call.arg(0) + "\" ...");
         return new Listing(call, columns).addAll(response.bodyOrThrow(UserVerbs.noSuchUser(call.arg(0))));
     }

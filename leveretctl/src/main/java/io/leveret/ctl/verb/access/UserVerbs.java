@@ -12,8 +12,9 @@ import io.leveret.ctl.command.SecretInput;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.definition.PolicyVerbs;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.SaltedHash;
+import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.UserOperations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -80,12 +81,8 @@ public final class UserVerbs {
                         .withArguments("<username> <tag> [...]", 1, Verb.ANY_NUMBER));
     }
 
-    private static String path(Invocation call) {
-        return PercentEncoding.path("users", call.arg(0));
-    }
-
     private static @Nullable JsonNode fetchUser(Invocation call) {
-        Response response = call.request("GET", path(call), null);
+        Response response = call.request(UserOperations.GET.at(call.arg(0)));
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
@@ -135,11 +132,11 @@ public final class UserVerbs {
     }
 
     private static void putUser(Invocation call, JsonNode body) {
-        call.call("PUT", path(call), body);
+        call.send(UserOperations.SAVE.at(call.arg(0)).withBody(body));
     }
 
     private static void authenticate(Invocation call) {
-        call.client().get("/node");
+        call.requireRunning();
         String user = call.arg(0);
         call.printInfo("Authenticating user \"" + user + "\" ...");
         if (verifyCredentials(call, user, readPassword(call, 1)) == null) {
@@ -155,8 +152,8 @@ public final class UserVerbs {
 
     /** Returns the user, or null for wrong credentials. Throws if the check itself fails, e.g. when throttled. */
     public static @Nullable JsonNode verifyCredentials(Invocation call, String user, String password) {
-        Response response =
-                call.request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
+        var login = AuthOperations.AUTHENTICATE.at().with("by", "operator").with("with", "password");
+        Response response = call.request(login.withBody(credentials(user, password)));
         return response.status() == 401
                 ? null
                 : ControlClient.requireOk(response).body();
@@ -198,12 +195,12 @@ public final class UserVerbs {
 
     private static void delete(Invocation call) {
         call.announce("Deleting user \"" + call.arg(0) + "\" ...");
-        call.request("DELETE", path(call), null)
+        call.request(UserOperations.DELETE.at(call.arg(0)))
                 .bodyOrThrow(CtlException.error(CtlException.NO_USER, "User \"" + call.arg(0) + "\" does not exist"));
     }
 
     private static void list(Invocation call) {
-        JsonNode users = call.client().get("/users");
+        JsonNode users = call.send(UserOperations.LIST.at());
         call.printInfo("Listing users ...");
         Listing listing = new Listing(call, List.of("user", "tags"));
         users.forEach(user -> listing.add(Map.of("user", user.path("name"), "tags", user.path("tags"))));
@@ -212,7 +209,7 @@ public final class UserVerbs {
 
     private static void listLimits(Invocation call) {
         if (call.has("global")) {
-            JsonNode limits = call.client().get("/user-limits");
+            JsonNode limits = call.send(UserOperations.ALL_LIMITS.at());
             call.printInfo("Listing limits for all users ...");
             Listing listing = new Listing(call, List.of("user", "limits"));
             limits.forEach(listing::addWithJsonValue);
@@ -220,7 +217,7 @@ public final class UserVerbs {
             return;
         }
         String user = call.options().getOrDefault("user", "guest");
-        Response response = call.request("GET", PercentEncoding.path("user-limits", user), null);
+        Response response = call.request(UserOperations.LIMITS.at(user));
         call.printInfo("Listing limits for user \"" + user + "\" ...");
         JsonNode first = response.bodyOrThrow(noSuchUser(user)).path(0);
         call.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
@@ -248,21 +245,18 @@ public final class UserVerbs {
         }
         limits.properties().forEach(entry -> {
             ObjectNode body = ValueFormatter.newObject().set("value", entry.getValue());
-            Response response =
-                    call.request("PUT", PercentEncoding.path("user-limits", call.arg(0), entry.getKey()), body);
-            ControlClient.requireOk(response);
+            call.send(UserOperations.SET_LIMIT.at(call.arg(0), entry.getKey()).withBody(body));
         });
     }
 
     private static void clearLimits(Invocation call) {
-        call.client().get("/node");
+        call.requireRunning();
         String user = call.arg(0);
         boolean clearsAll = call.arg(1).equals("all");
         call.printInfo("Clearing " + (clearsAll ? "all limits" : "\"" + call.arg(1) + "\" limit") + " for user \""
                 + user + "\" ...");
         for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(call.arg(1))) {
-            call.request("DELETE", PercentEncoding.path("user-limits", user, limit), null)
-                    .requireOkOrMissing();
+            call.request(UserOperations.CLEAR_LIMIT.at(user, limit)).requireOkOrMissing();
         }
     }
 }

@@ -1,14 +1,12 @@
 package io.leveret.ctl.verb.bridge;
 
-import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.BridgeOperations;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,7 +53,7 @@ public final class FederationVerbs {
     private static void status(Invocation call) {
         call.printInfo("Listing federation links on node " + call.node() + "...");
         Listing listing = new Listing(call, List.copyOf(COLUMNS.keySet()));
-        for (JsonNode link : call.client().get("/federation-links")) {
+        for (JsonNode link : call.send(BridgeOperations.LINKS.at())) {
             if (call.has("only-down") && link.path("status").asString().equals("running")) {
                 continue;
             }
@@ -72,14 +70,9 @@ public final class FederationVerbs {
     private static void restart(Invocation call) {
         String id = call.arg(0);
         call.printInfo("Restarting federation link " + id + " on node " + call.node());
-        for (JsonNode link : call.client().get("/federation-links")) {
+        for (JsonNode link : call.send(BridgeOperations.LINKS.at())) {
             if (link.path("id").asString().equals(id)) {
-                Response response = call.request(
-                        "POST",
-                        PercentEncoding.path(
-                                "federation-links", link.path("vhost").asString(), id, "restart"),
-                        null);
-                ControlClient.requireOk(response);
+                call.send(BridgeOperations.RESTART_LINK.at(link.path("vhost").asString(), id));
                 return;
             }
         }

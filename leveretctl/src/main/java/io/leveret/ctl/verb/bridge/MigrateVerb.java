@@ -10,6 +10,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.api.MigrationOperations;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -36,7 +37,6 @@ public final class MigrateVerb {
     private static final String AMQP = "amqp";
     private static final String ALL = "all";
     private static final String FORCE = "force";
-    private static final String PATH = "/migration";
     /** Conservative transfer rate for the time estimate, to allow for slow disks and networks. */
     private static final int MESSAGES_PER_SECOND = 5_000;
 
@@ -93,7 +93,7 @@ public final class MigrateVerb {
         } else {
             body.put(FROM, sourceUri(call));
         }
-        Response response = call.request("POST", PATH + "/check", body);
+        Response response = call.request(MigrationOperations.CHECK.at().withBody(body));
         MigrationReport report = printReport(call, requireSuccess(response));
         long impossible = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossible > 0) {
@@ -133,7 +133,7 @@ public final class MigrateVerb {
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        Response response = call.request("POST", PATH, body);
+        Response response = call.request(MigrationOperations.START.at().withBody(body));
         MigrationReport report = printReport(call, requireSuccess(response));
         if (report.test() != null) {
             call.printInfo("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
@@ -207,7 +207,8 @@ public final class MigrateVerb {
     }
 
     private static void status(Invocation call) {
-        JsonNode body = requireSuccess(call.request("GET", PATH, null)).body();
+        JsonNode body =
+                requireSuccess(call.request(MigrationOperations.STATUS.at())).body();
         if (call.isJson()) {
             call.print(body);
             return;
@@ -252,20 +253,21 @@ public final class MigrateVerb {
 
     private static void drain(Invocation call) {
         String pattern = call.args().size() > 1 ? call.arg(1) : ".*";
-        requireSuccess(call.request("POST", PATH + "/drain", Map.of("pattern", pattern)));
+        requireSuccess(call.request(MigrationOperations.DRAIN.at().withBody(Map.of("pattern", pattern))));
         call.printInfo("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
     private static void reverse(Invocation call) {
-        requireSuccess(call.request("POST", PATH + "/back", null));
+        requireSuccess(call.request(MigrationOperations.REVERSE.at()));
         call.printInfo(
                 "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                         + " then 'migrate drain'.");
     }
 
     private static void finish(Invocation call) {
-        String query = call.has(FORCE) ? "?force=true" : call.has("ignore-clients") ? "?ignore-clients=true" : "";
-        Response response = requireSuccess(call.request("DELETE", PATH + query, null));
+        String flag = call.has(FORCE) ? FORCE : "ignore-clients";
+        Response response =
+                requireSuccess(call.request(MigrationOperations.FINISH.at().withFlag(flag, call.has(flag))));
         MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
         for (MigrationFinding finding : report.findings()) {
             if (finding.result().equals(MigrationFinding.IMPOSSIBLE)) {

@@ -7,7 +7,8 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.ParameterOperations;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,16 +39,12 @@ public final class ShovelVerbs {
 
     private static void delete(Invocation call) {
         call.printInfo("Deleting shovel " + call.arg(0) + " in vhost " + call.vhost());
-        requireFound(
-                call,
-                call.request("DELETE", PercentEncoding.path("parameters", "shovel", call.vhost(), call.arg(0)), null));
+        requireFound(call, call.request(ParameterOperations.CLEAR.at("shovel", call.vhost(), call.arg(0))));
     }
 
     private static void restart(Invocation call) {
         call.printInfo("Restarting dynamic Shovel " + call.arg(0) + " in virtual host " + call.vhost() + " ...");
-        requireFound(
-                call,
-                call.request("POST", PercentEncoding.path("shovels", call.vhost(), call.arg(0), "restart"), null));
+        requireFound(call, call.request(BridgeOperations.RESTART_SHOVEL.at(call.vhost(), call.arg(0))));
     }
 
     private static void requireFound(Invocation call, Response response) {
@@ -57,7 +54,7 @@ public final class ShovelVerbs {
     }
 
     private static void status(Invocation call) {
-        JsonNode shovels = call.client().get("/shovels");
+        JsonNode shovels = call.send(BridgeOperations.SHOVELS.at());
         call.printInfo("Shovel status on node " + call.node() + " ...");
         List<String> columns = call.isJson()
                 ? Stream.concat(COLUMNS.stream(), JSON_ONLY_COLUMNS.stream()).toList()

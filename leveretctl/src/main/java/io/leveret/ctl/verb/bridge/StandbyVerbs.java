@@ -10,7 +10,9 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.ParameterOperations;
+import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.StandbyView;
 import java.util.ArrayList;
@@ -80,10 +82,9 @@ public final class StandbyVerbs {
     }
 
     private static void follow(Invocation call) {
-        Response response = call.request(
-                "PUT",
-                PercentEncoding.path("standby", call.vhost()),
-                Map.of("uris", parseUris(call), "force", call.has("force")));
+        Map<String, Object> body = Map.of("uris", parseUris(call), "force", call.has("force"));
+        Response response =
+                call.request(StandbyOperations.FOLLOW.at(call.vhost()).withBody(body));
         if (response.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
@@ -104,7 +105,7 @@ public final class StandbyVerbs {
 
     /** Fetches the vhosts that are replicated between two clusters. Empty if the node runs release 0.3.0. */
     private static List<JsonNode> fetchPairedVhosts(Invocation call) {
-        Response response = call.request("GET", "/standby", null);
+        Response response = call.request(StandbyOperations.LIST.at());
         return response.isMissing()
                 ? List.of()
                 : ControlClient.requireOk(response).body().values().stream()
@@ -133,8 +134,9 @@ public final class StandbyVerbs {
 
     /** Fetches the shovels that release 0.3.0 used for standby replication, except those of converted vhosts. */
     private static List<JsonNode> fetchLegacyLinks(Invocation call, List<JsonNode> converted) {
-        List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
-        return call.client().get("/parameters/shovel").values().stream()
+        List<JsonNode> shovels =
+                call.send(BridgeOperations.SHOVELS.at()).values().stream().toList();
+        return call.send(ParameterOperations.LIST_OF_COMPONENT.at("shovel")).values().stream()
                 .filter(param ->
                         param.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
                 .filter(param -> isSelected(call, param)
@@ -180,8 +182,7 @@ public final class StandbyVerbs {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
             if (call.has("queues")) {
-                call.client()
-                        .get(PercentEncoding.path("standby", vhost.path("vhost").asString()))
+                call.send(StandbyOperations.GET.at(vhost.path("vhost").asString()))
                         .path("queues")
                         .forEach(queue -> rows.add(row(vhost, queue)));
             } else if (vhost.has("link")) {
@@ -206,7 +207,7 @@ public final class StandbyVerbs {
 
     private static void switchOver(Invocation call) {
         for (String vhost : passiveVhosts(call, "the switchover")) {
-            call.call("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", parseUris(call)));
+            call.send(StandbyOperations.SWITCH_OVER.at(vhost).withBody(Map.of("uris", parseUris(call))));
             call.printInfo("Switching over virtual host '" + vhost + "' ...");
             JsonNode active = awaitSwitchover(call, vhost);
             call.printInfo(
@@ -219,7 +220,7 @@ public final class StandbyVerbs {
     private static JsonNode awaitSwitchover(Invocation call, String vhost) {
         JsonNode finalStatus = Await.retry(
                 Await.timeoutSeconds(call, SWITCHOVER_SECONDS),
-                () -> call.client().get(PercentEncoding.path("standby", vhost)),
+                () -> call.send(StandbyOperations.GET.at(vhost)),
                 status -> !status.has("link") || status.path("link").has("switchover_error"));
         JsonNode link = finalStatus.path("link");
         if (link.has("switchover_error")) {
@@ -264,7 +265,7 @@ public final class StandbyVerbs {
         }
         for (JsonNode status : vhosts) {
             String vhost = status.path("vhost").asString();
-            JsonNode previous = call.call("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of());
+            JsonNode previous = call.send(StandbyOperations.PROMOTE.at(vhost).withBody(Map.of()));
             JsonNode lag = previous.path("link").path("lag_ms");
             if (previous.has("link") && !lag.isNumber()) {
                 call.print("Virtual host '" + vhost
@@ -276,11 +277,8 @@ public final class StandbyVerbs {
         }
         for (JsonNode link : legacyLinks) {
             String vhost = link.path("vhost").asString();
-            call.call(
-                    "DELETE",
-                    PercentEncoding.path(
-                            "parameters", "shovel", vhost, link.path("name").asString()),
-                    null);
+            call.send(ParameterOperations.CLEAR.at(
+                    "shovel", vhost, link.path("name").asString()));
             call.printInfo(
                     link.has("lag_seconds")
                             ? promotionMessage(vhost, link.path("lag_seconds").asLong())
@@ -290,7 +288,7 @@ public final class StandbyVerbs {
     }
 
     private static void forgetRemoteCluster(Invocation call) {
-        call.call("POST", PercentEncoding.path("standby", call.vhost(), "forget"), Map.of());
+        call.send(StandbyOperations.FORGET.at(call.vhost()).withBody(Map.of()));
         call.printInfo("Virtual host '" + call.vhost()
                 + "' has deleted the URIs of the other cluster, and no longer connects to it.");
     }

@@ -5,7 +5,7 @@ import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.view.VerificationView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ final class StandbyVerification {
         int rowsBefore = rows.size();
         long comparedBefore = sum("compared");
         while (true) {
-            Response response = call.request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
+            Response response = call.request(StandbyOperations.VERIFY.at(vhost).withBody(body));
             if (response.isMissing()) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,

@@ -8,6 +8,9 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.verb.health.AlarmFormatter;
 import io.leveret.ctl.verb.health.ListenerFormatter;
 import io.leveret.ctl.verb.health.SafetyVerbs;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
@@ -44,12 +47,12 @@ final class ClusterStatus {
 
     private ClusterStatus(Invocation call) {
         this.call = call;
-        this.nodes = call.client().get("/nodes");
-        this.overview = call.client().get("/overview");
-        this.features = call.client().get("/feature-flags");
+        this.nodes = call.send(NodeOperations.LIST.at());
+        this.overview = call.send(ClusterOperations.OVERVIEW.at());
+        this.features = call.send(ClusterOperations.LIST_FEATURES.at());
         this.members = fetchMembers(call);
         this.unreachablePorts = fetchUnreachablePorts(call);
-        ControlClient.Response response = call.request("GET", "/incomplete-queues", null);
+        ControlClient.Response response = call.request(ClusterOperations.INCOMPLETE_QUEUES.at());
         this.incompleteQueues =
                 response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
@@ -83,14 +86,14 @@ final class ClusterStatus {
 
     /** Fetches the cluster members. Returns an empty list if the node runs release 0.2.0, which lacks the endpoint. */
     private static JsonNode fetchMembers(Invocation call) {
-        ControlClient.Response response = call.request("GET", "/members", null);
+        ControlClient.Response response = call.request(ClusterOperations.MEMBERS.at());
         return response.isMissing()
                 ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.requireOk(response).body();
     }
 
     private static @Nullable JsonNode fetchUnreachablePorts(Invocation call) {
-        ControlClient.Response response = call.request("GET", "/node/process/unreachable-ports/all", null);
+        ControlClient.Response response = call.request(ProcessOperations.CHECK_ALL_PORTS.at());
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 

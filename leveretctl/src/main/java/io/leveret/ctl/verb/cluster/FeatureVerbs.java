@@ -7,7 +7,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.HealthVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
@@ -48,7 +48,7 @@ public final class FeatureVerbs {
 
     private static void list(Invocation call) {
         Listing listing = new Listing(call, Listing.requestedColumns(call, List.of("name", "state"), COLUMNS));
-        JsonNode flags = call.client().get("/feature-flags");
+        JsonNode flags = call.send(ClusterOperations.LIST_FEATURES.at());
         call.printInfo("Listing feature flags ...");
         listing.addAll(flags).printStream();
     }
@@ -61,7 +61,7 @@ public final class FeatureVerbs {
     private static void enable(Invocation call) {
         String name = call.arg(0);
         boolean isAll = name.equals("all");
-        List<JsonNode> flags = call.client().get("/feature-flags").values().stream()
+        List<JsonNode> flags = call.send(ClusterOperations.LIST_FEATURES.at()).values().stream()
                 .filter(flag -> isAll || flag.path("name").asString("").equals(name))
                 .toList();
         call.printInfo(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
@@ -70,9 +70,7 @@ public final class FeatureVerbs {
         }
         for (JsonNode flag : flags) {
             if (!flag.path("state").asString("").equals("enabled")) {
-                String path =
-                        PercentEncoding.path("feature-flags", flag.path("name").asString(""), "enable");
-                call.call("PUT", path, null);
+                call.send(ClusterOperations.ENABLE_FEATURE.at(flag.path("name").asString("")));
             }
         }
     }

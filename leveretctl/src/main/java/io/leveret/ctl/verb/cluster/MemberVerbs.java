@@ -10,7 +10,12 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.HealthVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.api.QueueOperations;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
@@ -65,13 +70,13 @@ public final class MemberVerbs {
                                 "reset",
                                 Group.CLUSTER,
                                 "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
-                                call -> reset(call, "reset", "Resetting"))
+                                call -> reset(call, ProcessOperations.RESET, "Resetting"))
                         .withOptions(DISCARD),
                 Verb.of(
                         "force_reset",
                         Group.CLUSTER,
                         "Deletes the node's data without notifying its cluster",
-                        call -> reset(call, "force_reset", "Forcefully resetting")),
+                        call -> reset(call, ProcessOperations.FORCE_RESET, "Forcefully resetting")),
                 Verb.of(
                                 "change_cluster_node_type",
                                 Group.CLUSTER,
@@ -107,29 +112,29 @@ public final class MemberVerbs {
         }
         if (isStopped) {
             joinWhileStopped(call, seed);
-        } else if (call.client().isRunning() && isRunningMember(call.client().get("/nodes"), seed.node())) {
+        } else if (call.client().isRunning() && isRunningMember(call.send(NodeOperations.LIST.at()), seed.node())) {
             call.print(ALREADY_MEMBER);
         } else if (!call.client().isRunning() || hasQueues(call)) {
             // Refuse: stopping drops transient messages, and running the join on the wrong node would erase it.
             throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
             // Check that the seed node is reachable before stopping, so that a typo does not disconnect clients.
-            call.client().forNode(seed).get("/node");
-            call.call("POST", "/node/process/stop_app", null);
+            call.client().forNode(seed).send(LocalOperations.STATE.at());
+            call.send(ProcessOperations.STOP.at());
             try {
                 joinWhileStopped(call, seed);
             } finally {
-                call.call("POST", "/node/process/start_app", null);
+                call.send(ProcessOperations.START.at());
             }
         }
     }
 
     private static boolean hasQueues(Invocation call) {
-        return !call.client().get("/queues?disable_stats=true").isEmpty();
+        return !call.send(QueueOperations.LIST.at().withoutStats()).isEmpty();
     }
 
     private static void joinWhileStopped(Invocation call, NodeAddress seed) {
-        if (changeMembership(call, "join_cluster", Map.of("control", seed.host() + ":" + seed.port()))
+        if (changeMembership(call, ProcessOperations.JOIN, Map.of("control", seed.host() + ":" + seed.port()))
                 .has("already_member")) {
             call.print(ALREADY_MEMBER);
         }
@@ -145,7 +150,7 @@ public final class MemberVerbs {
         requireStopped(call);
         NodeAddress seed = call.addressOf(call.arg(0));
         call.printInfo("Will seed " + call.node() + " from " + seed.node() + " on next start");
-        changeMembership(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
+        changeMembership(call, ProcessOperations.UPDATE_MEMBERS, Map.of("control", seed.host() + ":" + seed.port()));
     }
 
     private static void rename(Invocation call) {
@@ -159,7 +164,7 @@ public final class MemberVerbs {
             String from = names.get(i);
             String to = names.get(i + 1);
             if (from.equals(call.node())) {
-                changeMembership(call, "rename", Map.of("name", to));
+                changeMembership(call, ProcessOperations.RENAME, Map.of("name", to));
                 call.print("Stop the process of " + from + ", and start it as " + to + " with the same data directory");
             } else {
                 call.print("Renaming " + from + " has no effect here, because each node renames itself."
@@ -168,19 +173,18 @@ public final class MemberVerbs {
         }
     }
 
-    private static void reset(Invocation call, String action, String progressVerb) {
+    private static void reset(Invocation call, Operation<?> operation, String progressVerb) {
         requireStopped(call);
         call.printInfo(progressVerb + " node " + call.node() + " ...");
-        changeMembership(call, action, Map.of());
+        changeMembership(call, operation, Map.of());
     }
 
-    private static JsonNode changeMembership(Invocation call, String action, Map<String, String> body) {
+    private static JsonNode changeMembership(Invocation call, Operation<?> operation, Map<String, String> body) {
         // No client timeout by default: the node times out by itself, and then reports what blocked the operation.
         ControlClient client =
                 call.has("timeout") ? call.client() : call.client().withoutTimeout();
-        JsonNode response = ControlClient.requireOk(client.request(
-                        "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
-                .body();
+        JsonNode response = client.send(
+                operation.at().withFlag("discard", call.has("force")).withBody(body));
         response.path("deleted_queues")
                 .forEach(queue -> call.print("Deleted " + HealthVerbs.describeQueue(queue) + ", which had no mirror"));
         response.path("set_aside").forEach(entry -> call.print("Set aside " + SetAsideVerbs.describe(entry)));
@@ -196,15 +200,12 @@ public final class MemberVerbs {
         if (isOffline && !isStopped(call)) {
             throw new UsageException("Error: this command requires the target node to be stopped.");
         }
-        JsonNode nodes =
-                isOffline ? ValueFormatter.NODES.arrayNode() : call.client().get("/nodes");
+        JsonNode nodes = isOffline ? ValueFormatter.NODES.arrayNode() : call.send(NodeOperations.LIST.at());
         String name = call.addressOf(call.arg(0)).node();
-        String path = isOffline
-                ? PercentEncoding.path("node", "process", "members", name)
-                : PercentEncoding.path("nodes", name);
         if (call.has("dry-run")) {
             call.printInfo("Listing what would be lost with node " + name + " ...");
-            printLosses(call, call.request("GET", path + "/only-copies", null));
+            Operation<?> onlyCopies = isOffline ? ProcessOperations.ONLY_COPIES : NodeOperations.ONLY_COPIES;
+            printLosses(call, call.request(onlyCopies.at(name)));
             return;
         }
         call.printInfo("Removing node " + name + " from the cluster");
@@ -214,7 +215,8 @@ public final class MemberVerbs {
                     "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
                             + " stop_app' before it can be removed");
         }
-        printLosses(call, call.request("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
+        Call<?> forget = (isOffline ? ProcessOperations.FORGET : NodeOperations.FORGET).at(name);
+        printLosses(call, call.request(forget.with("lose", call.has("force") ? "anything" : "nothing")));
     }
 
     private static void printLosses(Invocation call, ControlClient.Response response) {

@@ -1,12 +1,13 @@
 package io.leveret.ctl.verb.cluster;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.verb.health.AlarmFormatter;
 import io.leveret.ctl.verb.health.ListenerFormatter;
 import io.leveret.ctl.verb.health.MemoryUnit;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.VhostOperations;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -16,12 +17,11 @@ final class NodeStatus {
     private NodeStatus() {}
 
     static void print(Invocation call) {
-        ControlClient client = call.client();
-        JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
-        JsonNode overview = client.get("/overview");
-        JsonNode nodes = client.get("/nodes");
-        int vhostCount = client.get("/vhosts?disable_stats=true").size();
-        String state = client.state();
+        JsonNode node = call.send(NodeOperations.GET.at(call.node()));
+        JsonNode overview = call.send(ClusterOperations.OVERVIEW.at());
+        JsonNode nodes = call.send(NodeOperations.LIST.at());
+        int vhostCount = call.send(VhostOperations.LIST.at().withoutStats()).size();
+        String state = call.client().state();
         if (call.isJson()) {
             ObjectNode json = toJson(call, node, overview, vhostCount).put("state", state);
             json.set("alarms", AlarmFormatter.json(nodes));

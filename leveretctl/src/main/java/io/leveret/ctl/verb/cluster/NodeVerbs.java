@@ -7,10 +7,15 @@ import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
-import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.MemoryUnit;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.ProcessOperations;
 import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for nodes and for the whole cluster. */
@@ -33,13 +38,12 @@ public final class NodeVerbs {
                         "start_app",
                         Group.NODES,
                         "Starts the broker on a node whose process is running",
-                        call -> runAppAction(call, "start_app", "Starting node " + call.node() + " ...")),
+                        call -> runAppAction(call, ProcessOperations.START, "Starting")),
                 Verb.of(
                         "stop_app",
                         Group.NODES,
                         "Stops the broker, leaving the process running",
-                        call -> runAppAction(
-                                call, "stop_app", "Stopping rabbit application on node " + call.node() + " ...")),
+                        call -> runAppAction(call, ProcessOperations.STOP, "Stopping rabbit application on")),
                 Verb.of(
                                 "await_online_nodes",
                                 Group.CLUSTER,
@@ -83,10 +87,10 @@ public final class NodeVerbs {
         call.printResult("Ping succeeded");
     }
 
-    private static void runAppAction(Invocation call, String action, String message) {
-        call.client().get("/node/process");
-        call.printInfo(message);
-        call.call("POST", "/node/process/" + action, null);
+    private static void runAppAction(Invocation call, Operation<?> operation, String action) {
+        call.send(ProcessOperations.STATE.at());
+        call.printInfo(action + " node " + call.node() + " ...");
+        call.send(operation.at());
     }
 
     private static void awaitStartup(Invocation call) {
@@ -112,7 +116,7 @@ public final class NodeVerbs {
         boolean hasEnoughNodes = Await.until(
                 Await.timeoutSeconds(call, AWAIT_SECONDS),
                 () -> !isStarting(call)
-                        && call.client().get("/nodes").values().stream()
+                        && call.send(NodeOperations.LIST.at()).values().stream()
                                         .filter(node -> node.path("running").asBoolean(false))
                                         .count()
                                 >= count);
@@ -125,11 +129,11 @@ public final class NodeVerbs {
 
     private static void forceBoot(Invocation call) {
         MemberVerbs.requireStopped(call);
-        call.call("POST", "/node/process/force_boot", null);
+        call.send(ProcessOperations.FORCE_BOOT.at());
     }
 
     private static void forceBootReport(Invocation call) {
-        JsonNode lines = call.client().get("/node/process/force_boot");
+        JsonNode lines = call.send(ProcessOperations.FORCE_BOOT_REPORT.at());
         call.printInfo("Listing the outcome for the queues of " + call.node() + " after force_boot ...");
         List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
         new Listing(call, columns).addAll(lines).printStream();
@@ -137,11 +141,11 @@ public final class NodeVerbs {
 
     private static void setClusterName(Invocation call) {
         call.announce("Setting cluster name to " + call.arg(0) + " ...");
-        call.call("PUT", "/cluster-name", ValueFormatter.newObject().put("name", call.arg(0)));
+        call.send(ClusterOperations.SET_NAME.at().withBody(Map.of("name", call.arg(0))));
     }
 
     private static void healthCheck(Invocation call) {
-        JsonNode node = call.client().get("/node");
+        JsonNode node = call.send(LocalOperations.STATE.at());
         call.printInfo("Timeout: 70 seconds ...");
         call.printInfo("Checking health of node " + call.node() + " ...");
         if (!node.path("state").asString("").equals("running")) {

@@ -11,7 +11,9 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.HealthVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,7 +25,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for set-aside messages, which a node could not safely return to a queue: see docs/operating/recovery.md. */
 public final class SetAsideVerbs {
-    private static final String LIST_PATH = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
     /** Reduced timeout once a restore has timed out, since the cause (such as an alarm) may block every queue. */
     private static final int SHORT_AWAIT_SECONDS = 5;
@@ -89,7 +90,7 @@ public final class SetAsideVerbs {
     }
 
     private static void list(Invocation call) {
-        JsonNode entries = call.client().get(LIST_PATH);
+        JsonNode entries = call.send(ProcessOperations.SET_ASIDE.at());
         call.printInfo("Listing the messages that " + call.node() + " has set aside ...");
         List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
         new Listing(call, columns).addAll(entries).printStream();
@@ -104,7 +105,7 @@ public final class SetAsideVerbs {
             throw UsageException.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
         }
         Map<String, JsonNode> byId = new LinkedHashMap<>();
-        call.client().get(LIST_PATH).forEach(entry -> byId.put(id(entry), entry));
+        call.send(ProcessOperations.SET_ASIDE.at()).forEach(entry -> byId.put(id(entry), entry));
         for (String id : call.args()) {
             if (!byId.containsKey(id)) {
                 throw CtlException.error(
@@ -123,7 +124,7 @@ public final class SetAsideVerbs {
 
     private static void discard(Invocation call) {
         for (JsonNode entry : selectEntries(call)) {
-            ControlClient.Response response = call.request("DELETE", LIST_PATH + PercentEncoding.path(id(entry)), null);
+            ControlClient.Response response = call.request(ProcessOperations.DISCARD_SET_ASIDE.at(id(entry)));
             if (isGone(call, entry, response)) {
                 warnGone(call, entry);
             } else {
@@ -136,7 +137,7 @@ public final class SetAsideVerbs {
     /** Returns whether the entry was deleted. A 404 can also mean a missing vhost, so this re-fetches the list. */
     private static boolean isGone(Invocation call, JsonNode entry, ControlClient.Response response) {
         return response.isMissing()
-                && call.client().get(LIST_PATH).values().stream()
+                && call.send(ProcessOperations.SET_ASIDE.at()).values().stream()
                         .noneMatch(other -> id(other).equals(id(entry)));
     }
 
@@ -146,7 +147,7 @@ public final class SetAsideVerbs {
 
     private static void restore(Invocation call) {
         List<JsonNode> entries = selectEntries(call);
-        call.client().get("/node");
+        call.requireRunning();
         List<String> failures = new ArrayList<>();
         int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
         for (JsonNode entry : entries) {
@@ -174,7 +175,7 @@ public final class SetAsideVerbs {
     }
 
     private static ControlClient.Response restore(Invocation call, JsonNode entry, int seconds) {
-        String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
+        Call<?> restore = LocalOperations.RESTORE_SET_ASIDE.at(id(entry));
         ObjectNode initialRequest = ValueFormatter.newObject();
         JsonNode step = call.has("queue")
                 ? initialRequest.put("vhost", call.vhost()).put("name", call.option("queue"))
@@ -182,10 +183,10 @@ public final class SetAsideVerbs {
         long lastReported = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.Response response = call.request("POST", path, request);
+            ControlClient.Response response = call.request(restore.withBody(request));
             if (!isFinal(response)) {
                 call.printInfo("Waiting up to " + seconds + " s: " + response.reason());
-                response = Await.retry(seconds, () -> call.request("POST", path, request), SetAsideVerbs::isFinal);
+                response = Await.retry(seconds, () -> call.request(restore.withBody(request)), SetAsideVerbs::isFinal);
             }
             step = response.body();
             if (!response.isOk() || step.path("done").asBoolean(false)) {

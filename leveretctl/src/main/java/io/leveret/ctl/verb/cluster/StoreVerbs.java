@@ -6,7 +6,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.NodeOperations;
 import java.util.List;
 import java.util.Map;
 
@@ -40,6 +40,6 @@ public final class StoreVerbs {
     private static void resetStats(Invocation call) {
         call.printInfo(
                 "Resetting statistics database " + (call.has("all") ? "in all nodes" : "on node " + call.node()));
-        call.call("DELETE", call.has("all") ? "/reset" : PercentEncoding.path("reset", call.node()), null);
+        call.send(call.has("all") ? NodeOperations.RESET_ALL_STATS.at() : NodeOperations.RESET_STATS.at(call.node()));
     }
 }

@@ -9,7 +9,9 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.timeline.Repeats;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineListing;
@@ -21,7 +23,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -92,10 +93,11 @@ public final class TimelineVerbs {
     }
 
     private static JsonNode fetch(Invocation call, Map<String, String> parameters, TimelineQuery query) {
-        String queryString = parameters.entrySet().stream()
-                .map(parameter -> parameter.getKey() + "=" + PercentEncoding.encode(parameter.getValue()))
-                .collect(Collectors.joining("&"));
-        JsonNode entries = call.request("GET", "/timeline?" + queryString, null)
+        Call<?> request = ClusterOperations.TIMELINE.at();
+        for (var parameter : parameters.entrySet()) {
+            request = request.with(parameter.getKey(), parameter.getValue());
+        }
+        JsonNode entries = call.request(request)
                 .bodyOrThrow(CtlException.error(
                         CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node()));
         return entries.isEmpty() || entries.path(0).has("severity") ? entries : listLocally(call, query);
@@ -107,8 +109,7 @@ public final class TimelineVerbs {
         TimelinePage page = new TimelinePage("", List.of(), "", true);
         while (page.hasMore()) {
             page = ControlClient.JSON.treeToValue(
-                    call.client().get("/node/timeline?after=" + PercentEncoding.encode(page.next())),
-                    TimelinePage.class);
+                    call.send(PeerOperations.TIMELINE.at().with("after", page.next())), TimelinePage.class);
             entries.addAll(page.entries());
         }
         entries.sort(Comparator.comparingLong(TimelineEntry::order)

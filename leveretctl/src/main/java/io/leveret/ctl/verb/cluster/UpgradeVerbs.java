@@ -11,6 +11,11 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.HealthVerbs;
 import io.leveret.ctl.verb.health.SafetyVerbs;
 import io.leveret.ctl.verb.queue.QueueOperationWaiter;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +24,6 @@ import tools.jackson.databind.JsonNode;
 /** The commands of rabbitmq-upgrade, for scripts that perform a rolling restart. */
 public final class UpgradeVerbs {
     private static final int AWAIT_SECONDS = 120;
-    private static final String PATH = "/node/maintenance";
 
     private UpgradeVerbs() {}
 
@@ -44,7 +48,7 @@ public final class UpgradeVerbs {
                         call -> awaitHealthCheck(
                                 call,
                                 "a quorum + 1 of nodes to be online for all quorum queues",
-                                "node-is-quorum-critical")),
+                                HealthOperations.QUORUM_CRITICAL.at())),
                 Verb.of(
                         "await_online_synchronized_mirror",
                         Group.UPGRADE,
@@ -52,7 +56,7 @@ public final class UpgradeVerbs {
                         call -> awaitHealthCheck(
                                 call,
                                 "a synchronised mirror be online for all classic mirrored queues",
-                                "node-is-mirror-sync-critical")),
+                                HealthOperations.MIRROR_SYNC_CRITICAL.at())),
                 Verb.of(
                         "has_reached_target_cluster_size",
                         Group.UPGRADE,
@@ -61,7 +65,7 @@ public final class UpgradeVerbs {
                                 call,
                                 "Checking if target cluster size has been reached on node " + call.node() + " ...",
                                 "Target cluster size has been reached on node " + call.node(),
-                                "reached-target-cluster-size")),
+                                HealthOperations.CLUSTER_SIZE.at())),
                 Verb.of(
                         "post_upgrade",
                         Group.UPGRADE,
@@ -73,9 +77,9 @@ public final class UpgradeVerbs {
      * Waits until a health check passes. If it can never pass, as in a two-node cluster, this only prints a warning:
      * waiting would not make it safer to stop the node, so the upgrade script should continue.
      */
-    private static void awaitHealthCheck(Invocation call, String condition, String check) {
+    private static void awaitHealthCheck(Invocation call, String condition, Call<?> check) {
         int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
-        boolean isSingleNode = call.client().get("/nodes").size() == 1;
+        boolean isSingleNode = call.send(NodeOperations.LIST.at()).size() == 1;
         call.printInfo("Will wait for " + condition + " for " + seconds + " seconds...");
         if (isSingleNode) {
             call.printResult(
@@ -107,19 +111,20 @@ public final class UpgradeVerbs {
 
     /** Whether the node is in maintenance mode. */
     static boolean isDrained(Invocation call) {
-        return call.request("GET", PATH, null).body().path("draining").asBoolean(false);
+        Response response = call.request(LocalOperations.MAINTENANCE.at());
+        return response.body().path("draining").asBoolean(false);
     }
 
     private static void drain(Invocation call) {
         call.printInfo("Will put node " + call.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
-        String path = PATH + (call.has("sync") ? "?sync=true" : "");
-        setMaintenance(call, "PUT", path);
-        Response networkCheck = call.request("GET", "/health/checks/network-partitions", null);
+        call.send(LocalOperations.DRAIN.at().withFlag("sync", call.has("sync")));
+        Response networkCheck = call.request(HealthOperations.PARTITIONS.at());
         SafetyVerbs.networkProblems(networkCheck.body()).forEach(call::warn);
         int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
-        Await.until(seconds, () -> describeRemaining(call.client().get(path)).isEmpty());
-        JsonNode progress = call.client().get(path);
+        Call<?> status = LocalOperations.MAINTENANCE.at().withFlag("sync", call.has("sync"));
+        Await.until(seconds, () -> describeRemaining(call.send(status)).isEmpty());
+        JsonNode progress = call.send(status);
         if (!describeRemaining(progress).isEmpty()) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
@@ -140,16 +145,12 @@ public final class UpgradeVerbs {
 
     private static void revive(Invocation call) {
         call.printInfo("Will put node " + call.node() + " back into regular operating mode.");
-        setMaintenance(call, "DELETE", PATH);
-    }
-
-    private static void setMaintenance(Invocation call, String method, String path) {
-        call.call(method, path, null);
+        call.send(LocalOperations.REVIVE.at());
     }
 
     private static void rebalance(Invocation call) {
         call.announce("Executing post upgrade tasks...");
         call.printInfo("Rebalancing queue masters...");
-        QueueOperationWaiter.rebalance(call, "");
+        QueueOperationWaiter.rebalance(call, ClusterOperations.REBALANCE.at());
     }
 }

@@ -13,6 +13,9 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,11 +79,11 @@ public final class BackupVerbs {
     private static void backup(Invocation call, BackupDirectory dir) throws IOException {
         Predicate<String> vhostFilter = pattern(call, "vhost-pattern");
         Predicate<String> queueFilter = pattern(call, "queue-pattern");
-        JsonNode definitions = call.client().get("/definitions");
+        JsonNode definitions = call.send(DefinitionOperations.EXPORT.at());
         dir.create();
         dir.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
-        Map<String, JsonNode> cluster = Map.of(
-                "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
+        Map<String, JsonNode> cluster =
+                Map.of("nodes", call.send(NodeOperations.LIST.at()), "queues", call.send(QueueOperations.LIST.at()));
         dir.write("cluster.json", List.of(cluster).iterator());
         List<SavedQueue> saved = new ArrayList<>();
         // A delayed message moves to its target queue when it is due. Back up the delay queues first, so that no

@@ -9,6 +9,9 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PeerOperations;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import io.leveret.model.view.ImportProgress;
@@ -64,7 +67,7 @@ public final class DefinitionVerbs {
         if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
             throw UsageException.badArgument("only the format json is written");
         }
-        JsonNode definitions = call.client().get("/definitions");
+        JsonNode definitions = call.send(DefinitionOperations.EXPORT.at());
         if (toStdout) {
             call.print(definitions.toString());
             return;
@@ -86,8 +89,8 @@ public final class DefinitionVerbs {
                 fromStdin
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + call.arg(0) + "\" ...");
-        String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
-        Response response = sendWithProgress(call, path, read(call, fromStdin));
+        Call<?> request = DefinitionOperations.IMPORT.at().with(call.has("dry-run") ? "dry-run" : "report", "true");
+        Response response = sendWithProgress(call, request.withBody(read(call, fromStdin)));
         if (!response.isOk()) {
             Matcher vhost = NO_VHOST.matcher(response.reason());
             if (response.reason().lines().count() == 1 && vhost.find()) {
@@ -102,14 +105,14 @@ public final class DefinitionVerbs {
         }
     }
 
-    private static Response sendWithProgress(Invocation call, String path, Map<?, ?> definitions) {
+    private static Response sendWithProgress(Invocation call, Call<?> request) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
         // If a progress request fails, progress reporting stops, but the import continues.
         Future<?> progressTask = timer.scheduleWithFixedDelay(
                 () -> printProgress(call), PROGRESS_INTERVAL_SECONDS, PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS);
         try {
-            return call.request("POST", path, definitions);
+            return call.request(request);
         } finally {
             progressTask.cancel(true);
             timer.shutdown();
@@ -117,7 +120,7 @@ public final class DefinitionVerbs {
     }
 
     private static void printProgress(Invocation call) {
-        for (JsonNode json : call.client().get("/node/imports")) {
+        for (JsonNode json : call.send(PeerOperations.IMPORTS.at())) {
             ImportProgress progress = ControlClient.JSON.treeToValue(json, ImportProgress.class);
             if (progress.total() >= MIN_CHANGES_FOR_PROGRESS
                     && !Thread.currentThread().isInterrupted()) {

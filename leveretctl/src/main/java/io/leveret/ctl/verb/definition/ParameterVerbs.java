@@ -9,7 +9,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ParameterOperations;
 import io.leveret.model.definition.IneffectiveSettings;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -55,29 +55,25 @@ public final class ParameterVerbs {
     private static void set(Invocation call) {
         call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
                 + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
-        call.request(
-                        "PUT",
-                        PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)),
-                        valueBody(call.arg(2)))
-                .bodyOrThrow(CtlException.noVhost(call.vhost()));
+        var request = ParameterOperations.SET.at(call.arg(0), call.vhost(), call.arg(1));
+        call.request(request.withBody(valueBody(call.arg(2)))).bodyOrThrow(CtlException.noVhost(call.vhost()));
         IneffectiveSettings.checkComponent(call.arg(0)).ifPresent(call::warn);
     }
 
     private static void clear(Invocation call) {
         call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
-        requireFound(call.request(
-                "DELETE", PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)), null));
+        requireFound(call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1))));
     }
 
     private static void setGlobal(Invocation call) {
         call.announce("Setting global runtime parameter \"" + call.arg(0) + "\" to \"" + call.arg(1) + "\" ...");
-        call.call("PUT", PercentEncoding.path("global-parameters", call.arg(0)), valueBody(call.arg(1)));
+        call.send(ParameterOperations.SET_GLOBAL.at(call.arg(0)).withBody(valueBody(call.arg(1))));
     }
 
     private static void clearGlobal(Invocation call) {
         call.announce("Clearing global runtime parameter \"" + call.arg(0) + "\" ...");
-        requireFound(call.request("DELETE", PercentEncoding.path("global-parameters", call.arg(0)), null));
+        requireFound(call.request(ParameterOperations.CLEAR_GLOBAL.at(call.arg(0))));
     }
 
     private static void requireFound(Response response) {
@@ -85,7 +81,7 @@ public final class ParameterVerbs {
     }
 
     private static void list(Invocation call) {
-        Response response = call.request("GET", "/parameters", null);
+        Response response = call.request(ParameterOperations.LIST.at());
         call.printInfo("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
         VhostVerbs.checkExists(call);
         Listing listing = new Listing(call, List.of("component", "name", "value"));
@@ -96,7 +92,7 @@ public final class ParameterVerbs {
     }
 
     private static void listGlobal(Invocation call) {
-        JsonNode params = call.client().get("/global-parameters");
+        JsonNode params = call.send(ParameterOperations.LIST_GLOBAL.at());
         call.printInfo("Listing global runtime parameters ...");
         Listing listing = new Listing(call, List.of("name", "value"));
         params.forEach(listing::addWithJsonValue);

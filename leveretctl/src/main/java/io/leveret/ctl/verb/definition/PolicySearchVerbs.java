@@ -9,7 +9,9 @@ import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueType;
@@ -30,12 +32,12 @@ public final class PolicySearchVerbs {
                         "list_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the policies with ha-mode, in all virtual hosts",
-                        call -> list(call, "policies")),
+                        call -> list(call, PolicyOperations.POLICIES, "policies")),
                 Verb.of(
                         "list_operator_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the operator policies with ha-mode, in all virtual hosts",
-                        call -> list(call, "operator-policies")),
+                        call -> list(call, PolicyOperations.OPERATOR, "operator policies")),
                 Verb.of(
                         "check_if_cluster_has_classic_queue_mirroring_policy",
                         Group.MONITORING,
@@ -53,21 +55,21 @@ public final class PolicySearchVerbs {
                                         "--object-type", "<queue | exchange>", "The kind of object (default: queue)")));
     }
 
-    private static List<JsonNode> fetchMirroringPolicies(Invocation call, String kind) {
-        return call.client().get("/" + kind).values().stream()
+    private static List<JsonNode> fetchMirroringPolicies(Invocation call, PolicyOperations kind) {
+        return call.send(kind.list.at()).values().stream()
                 .filter(policy -> policy.path("definition").has(PolicyKey.HA_MODE.key()))
                 .toList();
     }
 
-    private static void list(Invocation call, String kind) {
+    private static void list(Invocation call, PolicyOperations kind, String label) {
         List<JsonNode> policies = fetchMirroringPolicies(call, kind);
-        call.printInfo("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
+        call.printInfo("Listing " + label + " with classic queue mirroring ...");
         PolicyVerbs.print(call, policies);
     }
 
     private static void check(Invocation call) {
-        List<JsonNode> policies = fetchMirroringPolicies(call, "policies");
-        List<JsonNode> operatorPolicies = fetchMirroringPolicies(call, "operator-policies");
+        List<JsonNode> policies = fetchMirroringPolicies(call, PolicyOperations.POLICIES);
+        List<JsonNode> operatorPolicies = fetchMirroringPolicies(call, PolicyOperations.OPERATOR);
         call.printInfo("Checking if cluster has any classic queue mirroring policy ...");
         if (policies.isEmpty() && operatorPolicies.isEmpty()) {
             call.printResult("Cluster reported no policies that enable classic queue mirroring", call.okResult());
@@ -96,14 +98,15 @@ public final class PolicySearchVerbs {
             throw UsageException.badArgument("--object-type must be queue or exchange");
         }
         String name = call.arg(0);
-        Response response = call.request("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
+        var getter = type.equals("queue") ? QueueOperations.GET : ExchangeOperations.GET;
+        Response response = call.request(getter.at(call.vhost(), name));
         call.printInfo("Listing policies that match " + type + " '" + name + "' in vhost '" + call.vhost() + "' ...");
         JsonNode object = response.bodyOrThrow(
                 new CtlException(CtlException.DATA_ERROR, "Object (queue, stream, exchange, etc) was not found"));
         Predicate<ApplyTo> appliesToObject = type.equals("exchange")
                 ? ApplyTo::coversExchanges
                 : QueueType.of(object.path("type").asString(""))::isCoveredBy;
-        List<JsonNode> policies = call.client().get(PercentEncoding.path("policies", call.vhost())).values().stream()
+        List<JsonNode> policies = call.send(PolicyOperations.POLICIES.listInVhost.at(call.vhost())).values().stream()
                 .filter(policy -> ApplyTo.of(policy.path("apply-to").asString(""))
                         .filter(appliesToObject)
                         .isPresent())

@@ -10,7 +10,9 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.QuoteHint;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.json.LenientJson;
@@ -48,48 +50,48 @@ public final class PolicyVerbs {
                                 "clear_operator_policy",
                                 Group.POLICIES,
                                 "Clears an operator policy",
-                                call -> clear(call, "operator-policies", "operator policy"))
+                                call -> clear(call, PolicyOperations.OPERATOR, "operator policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "clear_policy",
                                 Group.POLICIES,
                                 "Clears (removes) a policy",
-                                call -> clear(call, "policies", "policy"))
+                                call -> clear(call, PolicyOperations.POLICIES, "policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "list_operator_policies",
                                 Group.POLICIES,
                                 "Lists operator policy overrides for a virtual host",
-                                call -> list(call, "operator-policies", "operator policy overrides"))
+                                call -> list(call, PolicyOperations.OPERATOR, "operator policy overrides"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_policies",
                                 Group.POLICIES,
                                 "Lists all policies in a virtual host",
-                                call -> list(call, "policies", "policies"))
+                                call -> list(call, PolicyOperations.POLICIES, "policies"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "set_operator_policy",
                                 Group.POLICIES,
                                 "Sets an operator policy that overrides a subset of arguments in user policies",
-                                call -> set(call, "operator-policies", "operator policy override"))
+                                call -> set(call, PolicyOperations.OPERATOR, "operator policy override"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN),
                 Verb.of(
                                 "set_policy",
                                 Group.POLICIES,
                                 "Sets or updates a policy",
-                                call -> set(call, "policies", "policy"))
+                                call -> set(call, PolicyOperations.POLICIES, "policy"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
     }
 
-    private static void set(Invocation call, String kind, String label) {
+    private static void set(Invocation call, PolicyOperations kind, String label) {
         String priority = call.options().getOrDefault("priority", "0");
         String definition = call.arg(2);
-        call.client().get("/node");
+        call.requireRunning();
         if (!call.has("dry-run")) {
             call.printInfo("Setting " + label + " \"" + call.arg(0) + "\" for pattern \""
                     + call.arg(1) + "\" to \"" + definition + "\" with priority \"" + priority
@@ -100,14 +102,11 @@ public final class PolicyVerbs {
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        Response preview = requestPreview(
-                call,
-                "POST",
-                PercentEncoding.path(kind, "preview"),
-                body.deepCopy().put("vhost", call.vhost()).put("name", call.arg(0)));
+        ObjectNode policy = body.deepCopy().put("vhost", call.vhost()).put("name", call.arg(0));
+        Response preview = requestPreview(call, kind.preview.at().withBody(policy));
         Response response = call.has("dry-run")
                 ? Objects.requireNonNull(preview)
-                : call.request("PUT", PercentEncoding.path(kind, call.vhost(), call.arg(0)), body);
+                : call.request(kind.save.at(call.vhost(), call.arg(0)).withBody(body));
         if (response.isMissing()) {
             throw CtlException.noVhost(call.vhost());
         }
@@ -117,10 +116,9 @@ public final class PolicyVerbs {
     }
 
     /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */
-    private static @Nullable Response requestPreview(
-            Invocation call, String method, String path, @Nullable JsonNode body) {
+    private static @Nullable Response requestPreview(Invocation call, Call<?> request) {
         try {
-            Response preview = call.request(method, path, body);
+            Response preview = call.request(request);
             if (preview.status() >= 500 && !call.has("dry-run")) {
                 call.warn("the effect on mirrors is unknown, because the preview failed: " + preview.reason());
             }
@@ -138,7 +136,7 @@ public final class PolicyVerbs {
         if (!policyNodes.isArray() || !call.isVerbose() || call.has("dry-run")) {
             return;
         }
-        List<String> members = call.client().get("/nodes").values().stream()
+        List<String> members = call.send(NodeOperations.LIST.at()).values().stream()
                 .map(node -> node.path("name").asString())
                 .toList();
         policyNodes.values().stream()
@@ -167,16 +165,15 @@ public final class PolicyVerbs {
         }
     }
 
-    private static void clear(Invocation call, String kind, String label) {
-        call.client().get("/node");
-        String path = PercentEncoding.path(kind, call.vhost(), call.arg(0));
-        Response preview = requestPreview(call, "GET", path + "/deletion", null);
+    private static void clear(Invocation call, PolicyOperations kind, String label) {
+        call.requireRunning();
+        Response preview = requestPreview(call, kind.previewDeletion.at(call.vhost(), call.arg(0)));
         Response response;
         if (call.has("dry-run")) {
             response = Objects.requireNonNull(preview);
         } else {
             call.printInfo("Clearing " + label + " \"" + call.arg(0) + "\" on vhost \"" + call.vhost() + "\" ...");
-            response = call.request("DELETE", path, null);
+            response = call.request(kind.delete.at(call.vhost(), call.arg(0)));
         }
         if (response.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
@@ -184,8 +181,8 @@ public final class PolicyVerbs {
         printResult(call, response, preview);
     }
 
-    private static void list(Invocation call, String kind, String label) {
-        Response response = call.request("GET", PercentEncoding.path(kind, call.vhost()), null);
+    private static void list(Invocation call, PolicyOperations kind, String label) {
+        Response response = call.request(kind.listInVhost.at(call.vhost()));
         call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
         print(
                 call,

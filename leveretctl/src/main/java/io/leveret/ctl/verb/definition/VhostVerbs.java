@@ -9,8 +9,10 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.VhostOperations;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -42,14 +44,17 @@ public final class VhostVerbs {
                                 "enable_vhost_deletion_protection",
                                 Group.VHOSTS,
                                 "Protects a virtual host from deletion",
-                                call -> setProtection(call, "POST", "Protecting virtual host \"%s\" from removal"))
+                                call -> setProtection(
+                                        call, VhostOperations.PROTECT, "Protecting virtual host \"%s\" from removal"))
                         .withArguments("<vhost>"),
                 Verb.of(
                                 "disable_vhost_deletion_protection",
                                 Group.VHOSTS,
                                 "Allows a virtual host to be deleted again",
                                 call -> setProtection(
-                                        call, "DELETE", "Removing deletion protection from virtual host \"%s\""))
+                                        call,
+                                        VhostOperations.UNPROTECT,
+                                        "Removing deletion protection from virtual host \"%s\""))
                         .withArguments("<vhost>"));
     }
 
@@ -115,7 +120,7 @@ public final class VhostVerbs {
     }
 
     private static void update(Invocation call) {
-        Response existing = call.request("GET", PercentEncoding.path("vhosts", call.arg(0)), null);
+        Response existing = call.request(VhostOperations.GET.at(call.arg(0)));
         call.printInfo("Updating metadata of vhost \"" + call.arg(0) + "\" ...");
         if (existing.isMissing()) {
             throw CtlException.noVhost(call.arg(0));
@@ -137,64 +142,60 @@ public final class VhostVerbs {
                     ValueFormatter.toNode(List.of(
                             call.options().getOrDefault("tags", "").strip().split("\\s*,\\s*"))));
         }
-        call.call("PUT", PercentEncoding.path("vhosts", call.arg(0)), body);
+        call.send(VhostOperations.SAVE.at(call.arg(0)).withBody(body));
     }
 
     private static void delete(Invocation call) {
         call.announce("Deleting vhost \"" + call.arg(0) + "\" ...");
-        Response response = call.request("DELETE", PercentEncoding.path("vhosts", call.arg(0)), null);
+        Response response = call.request(VhostOperations.DELETE.at(call.arg(0)));
         if (response.status() == 412) {
             throw CtlException.error(CtlException.DATA_ERROR, response.reason());
         }
         response.bodyOrThrow(CtlException.noVhost(call.arg(0)));
     }
 
-    private static void setProtection(Invocation call, String method, String progress) {
-        String path = PercentEncoding.path("vhosts", call.arg(0));
-        Response existing = call.request("GET", path + "?disable_stats=true", null);
+    private static void setProtection(Invocation call, Operation<?> operation, String progress) {
+        Response existing = call.request(VhostOperations.GET.at(call.arg(0)).withoutStats());
         call.printInfo(progress.replace("%s", call.arg(0)) + " by updating its metadata...");
         existing.bodyOrThrow(CtlException.noVhost(call.arg(0)));
-        call.call(method, path + "/deletion/protection", null);
+        call.send(operation.at(call.arg(0)));
     }
 
     private static void trace(Invocation call, boolean isEnabled) {
         call.printInfo((isEnabled ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
         checkExists(call);
-        String path = PercentEncoding.path("vhosts", call.vhost());
-        call.call("PUT", path, ValueFormatter.newObject().put("tracing", isEnabled));
+        call.send(VhostOperations.SAVE.at(call.vhost()).withBody(Map.of("tracing", isEnabled)));
         call.printOutcome("Trace " + (isEnabled ? "enabled" : "disabled") + " for vhost " + call.vhost());
     }
 
     private static void setTags(Invocation call) {
-        call.client().get("/node");
+        call.requireRunning();
         List<String> tags = call.args().subList(1, call.args().size());
         call.printInfo(
                 "Setting tags for virtual host \"" + call.arg(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        String path = PercentEncoding.path("vhosts", call.arg(0));
-        if (call.request("GET", path, null).isMissing()) {
+        if (call.request(VhostOperations.GET.at(call.arg(0))).isMissing()) {
             throw CtlException.error(CtlException.DATA_ERROR, "Virtual host \"" + call.arg(0) + "\" does not exist");
         }
         JsonNode body = ValueFormatter.newObject().set("tags", ValueFormatter.toNode(tags));
-        call.call("PUT", path, body);
+        call.send(VhostOperations.SAVE.at(call.arg(0)).withBody(body));
     }
 
     private static void list(Invocation call) {
         List<String> columns = Listing.requestedColumns(call, List.of("name"), COLUMNS);
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        JsonNode vhosts = call.send(VhostOperations.LIST.at().withoutStats());
         call.printInfo("Listing vhosts ...");
         new Listing(call, columns).addAll(vhosts).printStream();
     }
 
     public static void checkExists(Invocation call) {
-        if (call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null)
-                .isMissing()) {
+        if (call.request(VhostOperations.GET.at(call.vhost())).isMissing()) {
             throw CtlException.noVhost(call.vhost());
         }
     }
 
     private static void listLimits(Invocation call) {
-        String path = call.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", call.vhost());
-        Response response = call.request("GET", path, null);
+        Response response = call.request(
+                call.has("global") ? VhostOperations.ALL_LIMITS.at() : VhostOperations.LIMITS.at(call.vhost()));
         call.printInfo(
                 call.has("global")
                         ? "Listing limits for all vhosts ..."
@@ -227,23 +228,20 @@ public final class VhostVerbs {
                                     + entry.getValue() + "}] in limits\n");
                 });
         limits.properties()
-                .forEach(entry -> ControlClient.requireOk(call.request(
-                        "PUT",
-                        PercentEncoding.path("vhost-limits", call.vhost(), entry.getKey()),
-                        ValueFormatter.newObject().set("value", entry.getValue()))));
+                .forEach(entry -> call.send(VhostOperations.SET_LIMIT
+                        .at(call.vhost(), entry.getKey())
+                        .withBody(ValueFormatter.newObject().set("value", entry.getValue()))));
     }
 
     private static void clearLimits(Invocation call) {
         call.announce("Clearing vhost \"" + call.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
-            call.request("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null)
-                    .requireOkOrMissing();
+            call.request(VhostOperations.CLEAR_LIMIT.at(call.vhost(), limit)).requireOkOrMissing();
         }
     }
 
     private static void restartVhost(Invocation call) {
-        boolean isMissing = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null)
-                .isMissing();
+        boolean isMissing = call.request(VhostOperations.GET.at(call.vhost())).isMissing();
         String location = "'" + call.vhost() + "' on node '" + call.node() + "'";
         call.printInfo("Trying to restart vhost " + location + " ...");
         if (isMissing) {

@@ -4,6 +4,7 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.HealthOperations;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -33,7 +34,7 @@ public final class AlarmVerbs {
     }
 
     private static void alarms(Invocation call) {
-        JsonNode alarms = HealthVerbs.runCheck(call, "alarms").body().path("alarms");
+        JsonNode alarms = fetchAlarms(call, true);
         call.printInfo("Asking node " + call.node() + " to report any known resource alarms ...");
         if (call.isJson()) {
             ObjectNode object = alarms.isEmpty() ? call.okResult() : findings(call, alarms);
@@ -47,9 +48,7 @@ public final class AlarmVerbs {
     }
 
     private static void checkAlarms(Invocation call, boolean isClusterWide) {
-        JsonNode alarms = HealthVerbs.runCheck(call, isClusterWide ? "alarms" : "local-alarms")
-                .body()
-                .path("alarms");
+        JsonNode alarms = fetchAlarms(call, isClusterWide);
         call.printInfo("Asking node " + call.node() + " to report any local resource alarms ...");
         if (!alarms.isEmpty()) {
             String text = String.join("\n", describeAll(alarms));
@@ -70,7 +69,12 @@ public final class AlarmVerbs {
 
     /** Returns a description of each alarm in the cluster. */
     public static List<String> activeAlarms(Invocation call) {
-        return describeAll(HealthVerbs.runCheck(call, "alarms").body().path("alarms"));
+        return describeAll(fetchAlarms(call, true));
+    }
+
+    private static JsonNode fetchAlarms(Invocation call, boolean isClusterWide) {
+        var check = isClusterWide ? HealthOperations.ALARMS : HealthOperations.LOCAL_ALARMS;
+        return HealthVerbs.runCheck(call, check.at()).body().path("alarms");
     }
 
     private static List<String> describeAll(JsonNode alarms) {

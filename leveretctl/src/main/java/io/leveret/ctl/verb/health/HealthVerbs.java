@@ -10,7 +10,12 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.definition.VhostVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.ProcessOperations;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -72,17 +77,17 @@ public final class HealthVerbs {
                                 call,
                                 "Checking if all vhosts are running on node " + call.node() + " ...",
                                 "Node " + call.node() + " reported all vhosts as running",
-                                "virtual-hosts")),
+                                HealthOperations.VHOSTS.at())),
                 Verb.of(
                         "check_if_metadata_store_is_initialized",
                         Group.MONITORING,
                         "Health check that the node has the cluster's metadata",
-                        call -> checkMetadata(call, "metadata-store", "initialized")),
+                        call -> checkMetadata(call, HealthOperations.METADATA.at())),
                 Verb.of(
                         "check_if_metadata_store_is_initialized_with_data",
                         Group.MONITORING,
                         "Health check that the node has the cluster's metadata, with at least one vhost",
-                        call -> checkMetadata(call, "metadata-store", "initialized", "with-data")));
+                        call -> checkMetadata(call, HealthOperations.METADATA_WITH_DATA.at())));
     }
 
     private static List<Verb> reports() {
@@ -117,8 +122,8 @@ public final class HealthVerbs {
     }
 
     /** Runs a check, and fails with its reason unless it passes. */
-    public static void requirePassed(Invocation call, String progress, String message, String... path) {
-        Response response = runCheck(call, path);
+    public static void requirePassed(Invocation call, String progress, String message, Call<?> check) {
+        Response response = runCheck(call, check);
         call.printInfo(progress);
         if (!response.isOk()) {
             ObjectNode findings = ValueFormatter.newObject().put("message", response.reason());
@@ -128,28 +133,24 @@ public final class HealthVerbs {
         call.printResult(message, ValueFormatter.newObject().put("result", "ok"));
     }
 
-    private static void checkMetadata(Invocation call, String... path) {
+    private static void checkMetadata(Invocation call, Call<?> check) {
         requirePassed(
                 call,
                 "Checking if metadata store on node " + call.node() + " has finished initializing ...",
                 "Metadata store on node " + call.node() + " has completed its initialization",
-                path);
-    }
-
-    public static Response runCheck(Invocation call, String... path) {
-        return fetchCheck(call, PercentEncoding.path(path));
+                check);
     }
 
     /** Returns the result of a check, passed or failed, and throws if the node cannot run it. */
-    static Response fetchCheck(Invocation call, String encodedPath) {
-        Response response = call.request("GET", "/health/checks" + encodedPath, null);
+    public static Response runCheck(Invocation call, Call<?> check) {
+        Response response = call.request(check);
         return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
     }
 
     // ---- queues
 
     private static void checkMirrors(Invocation call) {
-        Response response = runCheck(call, "node-is-mirror-sync-critical");
+        Response response = runCheck(call, HealthOperations.MIRROR_SYNC_CRITICAL.at());
         call.printInfo(
                 "Checking if node " + call.node() + " is critical for data safety of any classic mirrored queues ...");
         if (response.isOk()) {
@@ -166,7 +167,7 @@ public final class HealthVerbs {
     }
 
     private static void checkQuorum(Invocation call) {
-        Response response = runCheck(call, "node-is-quorum-critical");
+        Response response = runCheck(call, HealthOperations.QUORUM_CRITICAL.at());
         call.printInfo("Checking if node " + call.node() + " is critical for quorum of any queues/streams ...");
         if (!response.isOk()) {
             throw criticalFailure(
@@ -185,10 +186,8 @@ public final class HealthVerbs {
         if (!isAll) {
             VhostVerbs.checkExists(call);
         }
-        Response response = fetchCheck(
-                call,
-                "/quorum-queues-without-elected-leaders?pattern=" + PercentEncoding.encode(call.arg(0))
-                        + (isAll ? "" : "&vhost=" + PercentEncoding.encode(call.vhost())));
+        Call<?> check = HealthOperations.QUORUM_LEADERS.at().with("pattern", call.arg(0));
+        Response response = runCheck(call, isAll ? check : check.with("vhost", call.vhost()));
         call.printInfo("Checking leader replicas of quorum queues matching '" + call.arg(0) + "' in "
                 + (isAll ? "all vhosts" : "vhost " + call.vhost()) + " ...");
         if (!response.isOk()) {
@@ -245,7 +244,7 @@ public final class HealthVerbs {
     // ---- ports
 
     static List<JsonNode> fetchListeners(Invocation call) {
-        return call.client().get("/node/listeners").values().stream()
+        return call.send(LocalOperations.LISTENERS.at()).values().stream()
                 .sorted(Comparator.comparingInt(
                         listener -> listener.path("port").asInt(0)))
                 .toList();
@@ -269,7 +268,7 @@ public final class HealthVerbs {
         if (!port.matches("\\+?[0-9]+")) {
             throw UsageException.badArgument("Argument must be a positive integer");
         }
-        Response response = runCheck(call, "port-listener", port);
+        Response response = runCheck(call, HealthOperations.PORT.at(port));
         call.printInfo("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
         if (!response.isOk()) {
             throw call.checkFailure(
@@ -287,7 +286,7 @@ public final class HealthVerbs {
 
     private static void checkProtocol(Invocation call) {
         String protocol = call.arg(0);
-        Response response = runCheck(call, "protocol-listener", protocol);
+        Response response = runCheck(call, HealthOperations.PROTOCOL.at(protocol));
         call.printInfo(
                 "Asking node " + call.node() + " if there's an active listener for protocol " + protocol + " ...");
         if (!response.isOk()) {
@@ -314,7 +313,7 @@ public final class HealthVerbs {
     // ---- the broker
 
     public static String fetchState(Invocation call) {
-        return call.client().get("/node/process").path("state").asString("");
+        return call.send(ProcessOperations.STATE.at()).path("state").asString("");
     }
 
     private static String runningMessage(Invocation call) {
@@ -358,15 +357,14 @@ public final class HealthVerbs {
     }
 
     private static void version(Invocation call) {
-        JsonNode overview = call.client().get("/overview");
+        JsonNode overview = call.send(ClusterOperations.OVERVIEW.at());
         call.printInfo("Asking node " + call.node() + " for its RabbitMQ version...");
         String version = overview.path("rabbitmq_version").asString("");
         call.printResult(version, call.okResult().put("value", version));
     }
 
     private static void memory(Invocation call) {
-        JsonNode memory =
-                call.client().get(PercentEncoding.path("nodes", call.node())).path("memory");
+        JsonNode memory = call.send(NodeOperations.GET.at(call.node())).path("memory");
         call.printInfo("Reporting memory breakdown on node " + call.node() + "...");
         double total = Math.max(1, memory.path("total").path("rss").asDouble(1));
         List<Map.Entry<String, JsonNode>> categories = memory.properties().stream()

@@ -9,7 +9,8 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.LocalOperations;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -27,7 +28,6 @@ import tools.jackson.databind.JsonNode;
 /** Commands that test, suspend and resume a node's listeners, and show its TLS certificates and capabilities. */
 public final class ListenerVerbs {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
-    private static final String ALL_CERTIFICATES_PATH = "/health/checks/certificate-expiration/1000/years";
 
     private ListenerVerbs() {}
 
@@ -72,18 +72,19 @@ public final class ListenerVerbs {
                         "suspend_listeners",
                         Group.OPERATIONS,
                         "Suspends the AMQP listeners. Existing connections stay open",
-                        call -> changeListenerState(call, "suspend", "no longer accept client connections!")),
+                        call -> changeListenerState(call, true)),
                 Verb.of(
                         "resume_listeners",
                         Group.OPERATIONS,
                         "Resumes the AMQP listeners",
-                        call -> changeListenerState(call, "resume", "now accept client connections")));
+                        call -> changeListenerState(call, false)));
     }
 
-    private static void changeListenerState(Invocation call, String action, String effect) {
-        call.call("POST", "/node/listeners/" + action, null);
-        call.printInfo(
-                "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
+    private static void changeListenerState(Invocation call, boolean isSuspended) {
+        call.send((isSuspended ? LocalOperations.SUSPEND_LISTENERS : LocalOperations.RESUME_LISTENERS).at());
+        call.printInfo("Will " + (isSuspended ? "suspend" : "resume") + " client connection listeners on node "
+                + call.node() + ". The node will "
+                + (isSuspended ? "no longer accept client connections!" : "now accept client connections"));
     }
 
     private static void checkConnectivity(Invocation call) {
@@ -103,7 +104,7 @@ public final class ListenerVerbs {
                                     .collect(Collectors.joining("\n")));
         }
         // A node that is out of service refuses clients, whichever ports are open. Earlier releases lack this check.
-        call.request("GET", "/health/checks/is-in-service", null).requireOkOrMissing();
+        call.request(HealthOperations.IN_SERVICE.at()).requireOkOrMissing();
         var json = ValueFormatter.newObject().put("node", call.node()).put("result", "ok");
         var list = json.putArray("listeners");
         listeners.forEach(listener -> list.add(ListenerFormatter.json(listener)));
@@ -128,8 +129,8 @@ public final class ListenerVerbs {
         }
     }
 
-    private static List<JsonNode> fetchExpiring(Invocation call, String path) {
-        Response response = call.request("GET", path, null);
+    private static List<JsonNode> fetchExpiring(Invocation call, String within, String unit) {
+        Response response = call.request(HealthOperations.CERTIFICATES.at(within, unit));
         if (response.status() != 503 || !response.body().has("expired")) {
             ControlClient.requireOk(response);
         }
@@ -144,7 +145,7 @@ public final class ListenerVerbs {
     }
 
     private static void certificates(Invocation call) {
-        List<JsonNode> certificates = fetchExpiring(call, ALL_CERTIFICATES_PATH);
+        List<JsonNode> certificates = fetchExpiring(call, "1000", "years");
         call.printInfo("Certificates of node " + call.node() + " ...");
         if (call.isJson()) {
             var json = ValueFormatter.NODES.arrayNode();
@@ -167,10 +168,7 @@ public final class ListenerVerbs {
                 || !List.of("days", "weeks", "months", "years").contains(unit.toLowerCase(Locale.ROOT))) {
             throw UsageException.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
-        List<JsonNode> expiring = fetchExpiring(
-                call,
-                PercentEncoding.path(
-                        "health", "checks", "certificate-expiration", within, unit.toLowerCase(Locale.ROOT)));
+        List<JsonNode> expiring = fetchExpiring(call, within, unit.toLowerCase(Locale.ROOT));
         call.printInfo("Checking certificate expiration on node " + call.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {

@@ -9,7 +9,7 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.NodeOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -43,8 +43,8 @@ public final class SafetyVerbs {
         if (modes.size() != 1) {
             throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
-        String query = modes.get(0) + "=" + PercentEncoding.encode(String.join(",", call.args()));
-        ControlClient.Response response = call.request("GET", "/what-if?" + query, null);
+        ControlClient.Response response =
+                call.request(NodeOperations.WHAT_IF.at().with(modes.get(0), String.join(",", call.args())));
         JsonNode forecast = response.bodyOrThrow(
                 CtlException.error(CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
         call.printResult(formatForecast(forecast), forecast);

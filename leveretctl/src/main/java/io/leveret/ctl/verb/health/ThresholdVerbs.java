@@ -6,6 +6,8 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.ByteSize;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation;
 import java.util.List;
 import java.util.Map;
 
@@ -42,11 +44,11 @@ public final class ThresholdVerbs {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
             long bytes = parseBytes(call.arg(1));
-            setLimit(call, "memory threshold", "/node/memory-limit", call.arg(1) + " bytes", Map.of("bytes", bytes));
+            setLimit(call, LocalOperations.SET_MEMORY_LIMIT, call.arg(1) + " bytes", Map.of("bytes", bytes));
             return;
         }
         double fraction = parseFraction(call.arg(0));
-        setLimit(call, "memory threshold", "/node/memory-limit", call.arg(0), Map.of("fraction", fraction));
+        setLimit(call, LocalOperations.SET_MEMORY_LIMIT, call.arg(0), Map.of("fraction", fraction));
     }
 
     private static void setDisk(Invocation call) {
@@ -55,21 +57,18 @@ public final class ThresholdVerbs {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
             double multiplier = parseNumber(call.arg(1));
-            setLimit(
-                    call,
-                    "disk free limit",
-                    "/node/disk-limit",
-                    call.arg(1) + " times the total RAM",
-                    Map.of("fraction", multiplier));
+            String value = call.arg(1) + " times the total RAM";
+            setLimit(call, LocalOperations.SET_DISK_LIMIT, value, Map.of("fraction", multiplier));
             return;
         }
         long bytes = parseBytes(call.arg(0));
-        setLimit(call, "disk free limit", "/node/disk-limit", call.arg(0) + " bytes", Map.of("bytes", bytes));
+        setLimit(call, LocalOperations.SET_DISK_LIMIT, call.arg(0) + " bytes", Map.of("bytes", bytes));
     }
 
-    private static void setLimit(Invocation call, String label, String path, String value, Map<String, Number> body) {
+    private static void setLimit(Invocation call, Operation<?> operation, String value, Map<String, Number> body) {
+        String label = operation == LocalOperations.SET_DISK_LIMIT ? "disk free limit" : "memory threshold";
         call.announce("Setting " + label + " on " + call.node() + " to " + value + " ...");
-        call.call("PUT", path, body);
+        call.send(operation.at().withBody(body));
     }
 
     private static double parseFraction(String text) {

@@ -5,7 +5,8 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.Operation.Call;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -50,7 +51,7 @@ public final class ConnectionVerbs {
     }
 
     private static void close(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
+        JsonNode connections = call.send(ConnectionOperations.LIST.at());
         String id = call.arg(0);
         call.printInfo("Closing connection " + id + ", reason: " + call.arg(1) + "...");
         if (id.startsWith("<") && !id.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
@@ -65,7 +66,7 @@ public final class ConnectionVerbs {
     }
 
     private static void closeAll(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
+        JsonNode connections = call.send(ConnectionOperations.LIST.at());
         String vhost = call.options().get("vhost");
         String explanation = call.arg(0);
         String scope = vhost != null ? "in vhost " + vhost : call.has("global") ? "" : "on node " + call.node();
@@ -82,7 +83,7 @@ public final class ConnectionVerbs {
     }
 
     private static void closeUserConnections(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
+        JsonNode connections = call.send(ConnectionOperations.LIST.at());
         call.printInfo("Closing connections of user " + call.arg(0) + ", reason: " + call.arg(1) + "...");
         closeMatching(
                 call,
@@ -97,9 +98,10 @@ public final class ConnectionVerbs {
         int closed = 0;
         for (JsonNode connection : connections) {
             if (filter.test(connection) && (limit == 0 || closed < limit)) {
-                String path = PercentEncoding.path(
-                        "connections", connection.path("name").asString(""));
-                if (call.client().request("DELETE", path, null, reason).isOk()) {
+                Call<?> close =
+                        ConnectionOperations.CLOSE.at(connection.path("name").asString(""));
+                if (call.request(reason.isEmpty() ? close : close.withHeader("X-Reason", reason))
+                        .isOk()) {
                     closed++;
                     LockSupport.parkNanos(pauseNanos);
                 }

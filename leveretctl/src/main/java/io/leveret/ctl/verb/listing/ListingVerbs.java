@@ -9,7 +9,11 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.ConnectionOperations;
+import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.QueueOperations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,9 +214,9 @@ public final class ListingVerbs {
     }
 
     /** Fetches the vhost's objects of one kind. As in rabbitmqctl, an unknown vhost yields an empty list. */
-    private static JsonNode fetchForVhost(Invocation call, String kind) {
-        ControlClient.Response response = call.request(
-                "GET", PercentEncoding.path(kind, call.vhost()) + (call.has("internal") ? "?internal=true" : ""), null);
+    private static JsonNode fetchForVhost(Invocation call, Operation<?> operation) {
+        ControlClient.Response response =
+                call.request(operation.at(call.vhost()).withFlag("internal", call.has("internal")));
         return response.isMissing()
                 ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.requireOk(response).body();
@@ -246,7 +250,9 @@ public final class ListingVerbs {
 
     private static JsonNode fetchQueues(Invocation call, Predicate<JsonNode> filter) {
         var matching = ValueFormatter.NODES.arrayNode();
-        fetchForVhost(call, "queues").values().stream().filter(filter).forEach(matching::add);
+        fetchForVhost(call, QueueOperations.LIST_IN_VHOST).values().stream()
+                .filter(filter)
+                .forEach(matching::add);
         return matching;
     }
 
@@ -319,14 +325,14 @@ public final class ListingVerbs {
 
     private static void listExchanges(Invocation call) {
         List<String> columns = Listing.requestedColumns(call, List.of("name", "type"), EXCHANGE_COLUMNS);
-        JsonNode exchanges = fetchForVhost(call, "exchanges");
+        JsonNode exchanges = fetchForVhost(call, ExchangeOperations.LIST_IN_VHOST);
         call.printInfo("Listing exchanges for vhost " + call.vhost() + " ...");
         printRows(call, columns, exchanges, JsonNode::path);
     }
 
     private static void listBindings(Invocation call) {
         List<String> columns = Listing.requestedColumns(call, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
-        JsonNode bindings = fetchForVhost(call, "bindings");
+        JsonNode bindings = fetchForVhost(call, BindingOperations.LIST_IN_VHOST);
         call.printInfo("Listing bindings for vhost " + call.vhost() + "...");
         printRows(call, columns, bindings, (binding, column) -> switch (column) {
             case "source_name" -> binding.path("source");
@@ -340,7 +346,7 @@ public final class ListingVerbs {
     private static void listConnections(Invocation call) {
         List<String> columns =
                 Listing.requestedColumns(call, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
-        JsonNode all = call.client().get("/connections");
+        JsonNode all = call.send(ConnectionOperations.LIST.at());
         call.printInfo("Listing connections ...");
         printConnections(call, columns, all);
     }
@@ -348,7 +354,7 @@ public final class ListingVerbs {
     private static void listStompConnections(Invocation call) {
         List<String> columns = Listing.requestedColumns(call, List.of("name", "protocol"), CONNECTION_COLUMNS);
         var stompConnections = ValueFormatter.NODES.arrayNode();
-        call.client().get("/connections").values().stream()
+        call.send(ConnectionOperations.LIST.at()).values().stream()
                 .filter(connection -> protocol(connection).contains("STOMP"))
                 .forEach(stompConnections::add);
         call.printInfo("Listing STOMP connections ...");
@@ -372,7 +378,7 @@ public final class ListingVerbs {
     private static void listChannels(Invocation call) {
         List<String> columns = Listing.requestedColumns(
                 call, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
-        JsonNode channels = call.client().get("/channels");
+        JsonNode channels = call.send(ConnectionOperations.CHANNELS.at());
         call.printInfo("Listing channels ...");
         printRows(call, columns, channels, (channel, column) -> {
             String node = channel.path("node").asString("");
@@ -402,7 +408,7 @@ public final class ListingVerbs {
                         "active",
                         "arguments"),
                 CONSUMER_COLUMNS);
-        JsonNode consumers = fetchForVhost(call, "consumers");
+        JsonNode consumers = fetchForVhost(call, ConnectionOperations.CONSUMERS_IN_VHOST);
         call.printInfo("Listing consumers in vhost " + call.vhost() + " ...");
         printRows(call, columns, consumers, (consumer, column) -> switch (column) {
             case "queue_name" -> consumer.path("queue").path("name");

@@ -18,6 +18,9 @@ import io.leveret.model.Causes;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.TextFile;
 import io.leveret.model.UndecodedText;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.HealthOperations;
+import io.leveret.model.api.NodeOperations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -116,7 +119,7 @@ public final class EvalVerbs {
                     "lists:keymember(rabbit,1,application:which_applications())." ->
                 ErlangTerm.of(HealthVerbs.fetchState(call).equals("running"));
             case "rabbit_mnesia:is_clustered()." ->
-                ErlangTerm.of(call.client().get("/nodes").size() > 1);
+                ErlangTerm.of(call.send(NodeOperations.LIST.at()).size() > 1);
             case "rabbit_mnesia:cluster_nodes(all).",
                     "mnesia:system_info(db_nodes).",
                     "rabbit_nodes:all().",
@@ -126,16 +129,16 @@ public final class EvalVerbs {
                     "rabbit_nodes:all_running().",
                     "rabbit_nodes:list_running()." -> nodes(call, EvalVerbs::isRunning);
             case "rabbit_nodes:reached_target_cluster_size()." ->
-                ErlangTerm.of(HealthVerbs.runCheck(call, "reached-target-cluster-size")
+                ErlangTerm.of(HealthVerbs.runCheck(call, HealthOperations.CLUSTER_SIZE.at())
                         .isOk());
             case "nodes()." -> nodes(call, node -> isRunning(node) && !isTarget(call, node));
             case "rabbit_node_monitor:partitions()." ->
-                atoms(call.client().get("/nodes").values().stream()
+                atoms(call.send(NodeOperations.LIST.at()).values().stream()
                         .filter(node -> isTarget(call, node))
                         .flatMap(node -> node.path("partitions").values().stream())
                         .toList());
             case "rabbit_nodes:cluster_name()." ->
-                binary(call.client().get("/cluster-name").path("name").asString(""));
+                binary(call.send(ClusterOperations.GET_NAME.at()).path("name").asString(""));
             default -> throw unsupportedExpression(call, expression.shape());
         };
     }
@@ -164,7 +167,7 @@ public final class EvalVerbs {
     }
 
     private static ErlangTerm nodes(Invocation call, Predicate<JsonNode> filter) {
-        return atoms(call.client().get("/nodes").values().stream()
+        return atoms(call.send(NodeOperations.LIST.at()).values().stream()
                 .filter(filter)
                 .map(node -> node.path("name"))
                 .toList());

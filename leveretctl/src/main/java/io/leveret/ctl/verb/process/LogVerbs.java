@@ -8,6 +8,8 @@ import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.LocalOperations;
+import io.leveret.model.api.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,7 +63,7 @@ public final class LogVerbs {
     }
 
     private static void printLocation(Invocation call) {
-        String location = call.client().get("/node/runtime").path("log").asString("");
+        String location = call.send(LocalOperations.RUNTIME.at()).path("log").asString("");
         call.printInfo("Log file location(s) on node " + call.node() + " ...");
         call.printResult(
                 location,
@@ -74,7 +76,7 @@ public final class LogVerbs {
 
     private static void tail(Invocation call) {
         int count = call.positiveIntOption("number", DEFAULT_LINES);
-        JsonNode slice = call.client().get("/node/log?last=" + count);
+        JsonNode slice = call.send(LocalOperations.LOG.at().with("last", String.valueOf(count)));
         call.printInfo("Last " + count + " log lines on node " + call.node() + " ...");
         if (call.isJson()) {
             call.print(slice.path("items"));
@@ -87,7 +89,8 @@ public final class LogVerbs {
     }
 
     private static void stream(Invocation call) {
-        follow(call, "/node/log", () -> call.printInfo("Streaming logs from node " + call.node() + " ..."), slice -> {
+        Runnable onStarted = () -> call.printInfo("Streaming logs from node " + call.node() + " ...");
+        follow(call, LocalOperations.LOG, onStarted, slice -> {
             long missed = slice.path("missed").asLong(0);
             if (missed > 0) {
                 String notice = "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
@@ -99,7 +102,7 @@ public final class LogVerbs {
 
     private static void streamEvents(Invocation call) {
         NamePattern pattern = new NamePattern("--pattern", call.options().getOrDefault("pattern", ""));
-        follow(call, "/node/events", () -> {}, slice -> {
+        follow(call, LocalOperations.EVENTS, () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
                 call.print(
                         ValueFormatter.newObject().put("event", "events_missed").set("count", slice.path("missed")));
@@ -114,14 +117,14 @@ public final class LogVerbs {
      * Polls a log or event endpoint until the duration ends or the output is closed. The start position is fetched
      * before {@code onStarted} runs, so no entry written after that is missed.
      */
-    private static void follow(Invocation call, String path, Runnable onStarted, Consumer<JsonNode> onSlice) {
+    private static void follow(Invocation call, Operation<?> source, Runnable onStarted, Consumer<JsonNode> onSlice) {
         int seconds = "infinity".equals(call.option("duration"))
                 ? Integer.MAX_VALUE
                 : call.positiveIntOption("duration", Integer.MAX_VALUE);
-        AtomicLong next = new AtomicLong(call.client().get(path).path("next").asLong(0));
+        AtomicLong next = new AtomicLong(call.send(source.at()).path("next").asLong(0));
         onStarted.run();
         Await.until(seconds, () -> {
-            JsonNode slice = call.client().get(path + "?from=" + next);
+            JsonNode slice = call.send(source.at().with("from", next.toString()));
             next.set(slice.path("next").asLong(0));
             onSlice.accept(slice);
             return call.out().checkError();
@@ -129,7 +132,7 @@ public final class LogVerbs {
     }
 
     private static void rotate(Invocation call) {
-        JsonNode response = call.call("POST", "/node/log/rotate", null);
+        JsonNode response = call.send(LocalOperations.ROTATE_LOG.at());
         call.printInfo("Rotating logs for node " + call.node() + " ...");
         if (!response.path("rotated").asBoolean(false)) {
             call.printResult(
@@ -145,7 +148,7 @@ public final class LogVerbs {
                     CtlException.UNAVAILABLE,
                     "level " + level + " is not supported. Try one of " + String.join(", ", LEVELS));
         }
-        call.call("PUT", "/node/log/level", Map.of("level", NODE_LEVELS.getOrDefault(level, level)));
+        call.send(LocalOperations.SET_LOG_LEVEL.at().withBody(Map.of("level", NODE_LEVELS.getOrDefault(level, level))));
         call.printInfo("Setting log level to \"" + level + "\" ...");
     }
 }

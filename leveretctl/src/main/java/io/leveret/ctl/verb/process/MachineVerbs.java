@@ -6,6 +6,7 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.LocalOperations;
 import io.leveret.model.control.ControlSignature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,20 +57,20 @@ public final class MachineVerbs {
     }
 
     private static void printArguments(Invocation call) {
-        JsonNode args = call.client().get("/node/runtime").path("arguments");
+        JsonNode args = call.send(LocalOperations.RUNTIME.at()).path("arguments");
         call.printInfo("Command line arguments of node " + call.node() + " ...");
         call.printResult(
                 args.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining("\n")), args);
     }
 
     private static void printEnvironment(Invocation call) {
-        JsonNode env = call.client().get("/node/runtime").path("variables");
+        JsonNode env = call.send(LocalOperations.RUNTIME.at()).path("variables");
         call.printInfo("Listing RabbitMQ-specific environment variables defined on node " + call.node() + "...");
         call.printResult(formatLines(env, "="), env);
     }
 
     private static void printInterfaces(Invocation call) {
-        JsonNode interfaces = call.client().get("/node/interfaces");
+        JsonNode interfaces = call.send(LocalOperations.INTERFACES.at());
         call.printInfo("Asking node " + call.node() + " to report its network interfaces ...");
         call.printResult(
                 interfaces.properties().stream()
@@ -79,7 +80,7 @@ public final class MachineVerbs {
     }
 
     private static void printResolver(Invocation call) {
-        JsonNode resolver = call.client().get("/node/resolver");
+        JsonNode resolver = call.send(LocalOperations.RESOLVER.at());
         call.printInfo("Asking node " + call.node() + " for its effective hostname resolver configuration...");
         call.printResult(formatLines(resolver, ": "), resolver);
     }

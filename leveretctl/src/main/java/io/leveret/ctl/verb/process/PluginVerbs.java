@@ -8,9 +8,9 @@ import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.Plugins;
 import io.leveret.model.RabbitMq;
+import io.leveret.model.api.NodeOperations;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,9 +112,8 @@ public final class PluginVerbs {
     /** Returns the node's running plugins, or an empty list if it is unreachable, as during a Docker build. */
     private static List<String> fetchRunning(Invocation call) {
         try {
-            call.client().get("/node");
-            JsonNode node = call.request("GET", PercentEncoding.path("nodes", call.node()), null)
-                    .body();
+            call.requireRunning();
+            JsonNode node = call.request(NodeOperations.GET.at(call.node())).body();
             return Plugins.with(node.path("enabled_plugins").values().stream()
                     .map(plugin -> plugin.asString(""))
                     .filter(OPTIONAL::contains)
@@ -193,7 +192,7 @@ public final class PluginVerbs {
     private static void printHeader(Invocation call, String progressVerb, boolean affectsNode) {
         // Require a running node only with --online, because Dockerfiles and installers enable plugins offline.
         if (affectsNode && call.has("online")) {
-            call.client().get("/node");
+            call.requireRunning();
         }
         call.printInfo(progressVerb + " plugins on node " + call.node() + ":");
         call.args().forEach(call::printInfo);
@@ -236,7 +235,7 @@ public final class PluginVerbs {
 
     private static void check(Invocation call) {
         if (!call.has("offline")) {
-            call.client().get("/node");
+            call.requireRunning();
         }
         List<String> requested = call.args();
         call.printInfo("Asking node " + call.node() + " if " + subjectPhrase(requested) + " enabled...");

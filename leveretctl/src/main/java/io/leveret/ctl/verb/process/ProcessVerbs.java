@@ -9,6 +9,7 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.api.LocalOperations;
 import io.leveret.model.settings.LocalHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
@@ -99,7 +100,7 @@ public final class ProcessVerbs {
     }
 
     private static String fetchPid(Invocation call) {
-        JsonNode runtime = call.client().get("/node/runtime");
+        JsonNode runtime = call.send(LocalOperations.RUNTIME.at());
         String host = runtime.path("host").asString("");
         // In containers all nodes have the same pid, so without this check the wrong node would be stopped.
         // A node before 1.3.0 reports localhost if its host name does not resolve.

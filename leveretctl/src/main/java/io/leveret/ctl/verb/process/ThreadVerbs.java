@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.LocalOperations;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +60,7 @@ public final class ThreadVerbs {
 
     private static Map<Long, JsonNode> sample(Invocation call) {
         Map<Long, JsonNode> byId = new TreeMap<>();
-        call.client()
-                .get("/node/threads")
+        call.send(LocalOperations.THREADS.at())
                 .forEach(thread -> byId.put(thread.path("id").asLong(0), thread));
         return byId;
     }

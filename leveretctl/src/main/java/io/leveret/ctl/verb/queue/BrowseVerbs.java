@@ -12,7 +12,8 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.view.MessagePage;
 import java.io.IOException;
@@ -150,7 +151,8 @@ public final class BrowseVerbs {
         int timeoutSeconds = Await.timeoutSeconds(call, -1);
         long unreadable = 0;
         while (true) {
-            JsonNode page = MessageRequests.send(call, "POST", "/browse", query);
+            JsonNode page = MessageRequests.send(
+                    call, MessageOperations.BROWSE.at(call.vhost(), call.arg(0)).withBody(query));
             onPage.accept(page);
             unreadable += page.path("unreadable").asLong(0);
             String next = page.path("next").asString("");
@@ -172,13 +174,14 @@ public final class BrowseVerbs {
     }
 
     private static void show(Invocation call) {
-        String path = PercentEncoding.path("messages", call.arg(1));
         String file = call.option("output");
         if (file != null) {
-            saveBody(call, path, file);
+            saveBody(call, MessageOperations.BODY.at(call.vhost(), call.arg(0), call.arg(1)), file);
             return;
         }
-        JsonNode message = MessageRequests.send(call, "GET", path + "?truncate=" + MessageQuery.MAX_TRUNCATE, null);
+        Call<?> request = MessageOperations.GET.at(call.vhost(), call.arg(0), call.arg(1));
+        JsonNode message =
+                MessageRequests.send(call, request.with("truncate", String.valueOf(MessageQuery.MAX_TRUNCATE)));
         if (call.isJson()) {
             call.print(message);
             return;
@@ -230,14 +233,14 @@ public final class BrowseVerbs {
     }
 
     /** Saves a body unescaped, and therefore only in a new file: a device could be a terminal. */
-    private static void saveBody(Invocation call, String path, String file) {
-        JsonNode part = MessageRequests.send(call, "GET", path + "/body?offset=0", null);
+    private static void saveBody(Invocation call, Call<?> request, String file) {
+        JsonNode part = MessageRequests.send(call, request.with("offset", "0"));
         long size = part.path("size").asLong(0);
         long offset = 0;
         try (OutputStream out = Files.newOutputStream(Path.of(file), StandardOpenOption.CREATE_NEW)) {
             offset = writePart(part, out);
             while (offset < size) {
-                offset += writePart(MessageRequests.send(call, "GET", path + "/body?offset=" + offset, null), out);
+                offset += writePart(MessageRequests.send(call, request.with("offset", String.valueOf(offset))), out);
             }
         } catch (FileAlreadyExistsException e) {
             throw UsageException.badArgument(file + " exists already. Name a new file");

@@ -7,7 +7,8 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import java.util.HashMap;
 import java.util.List;
@@ -63,11 +64,11 @@ public final class DiagnosisVerbs {
     private static JsonNode fetch(Invocation call) {
         ObjectNode query = ValueFormatter.newObject().put("limit", DiagnosisQuery.MAX_LIMIT);
         if (call.has("vhost")) {
-            call.request("GET", PercentEncoding.path("vhosts", call.vhost()) + "?disable_stats=true", null)
+            call.request(VhostOperations.GET.at(call.vhost()).withoutStats())
                     .bodyOrThrow(CtlException.noVhost(call.vhost()));
             query.putArray("vhosts").add(call.vhost());
         }
-        return call.request("POST", "/queue-list/diagnoses", query)
+        return call.request(QueueOperations.DIAGNOSE.at().withBody(query))
                 .bodyOrThrow(CtlException.error(
                         CtlException.UNAVAILABLE, "Node " + call.node() + " cannot diagnose queues. Upgrade it first"));
     }

@@ -6,13 +6,12 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.MessageFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** The filter options and requests that the commands for browsing and moving messages share. */
@@ -54,10 +53,9 @@ final class MessageRequests {
         }
     }
 
-    /** Sends a request about the queue in the first argument. {@code suffix} is the path after its name. */
-    static JsonNode send(Invocation call, String method, String suffix, @Nullable Object body) {
-        Response response =
-                call.request(method, PercentEncoding.path("queues", call.vhost(), call.arg(0)) + suffix, body);
+    /** Sends a request and returns the body. Asks for an upgrade if the node lacks the operation. */
+    static JsonNode send(Invocation call, Call<?> request) {
+        Response response = call.request(request);
         // A missing queue or message has the error not_found.
         if (response.body().path("error").asString("").equals("Object Not Found")) {
             throw CtlException.error(

@@ -9,6 +9,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.MessageOperations;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
@@ -66,8 +67,8 @@ public final class MoveVerbs {
                 filter.isEmpty() ? null : filter,
                 optionalNumber(call, "rate"),
                 call.has("dry-run"));
-        JsonNode move =
-                awaitEnd(call, MessageRequests.send(call, "POST", "/" + request.controlRoute(), request), request);
+        JsonNode started = MessageRequests.send(call, MessageOperations.move(call.vhost(), call.arg(0), request));
+        JsonNode move = awaitEnd(call, started, request);
         if (call.isJson()) {
             call.print(move);
         } else {
@@ -117,7 +118,7 @@ public final class MoveVerbs {
     }
 
     private static JsonNode fetchMove(Invocation call, JsonNode started) {
-        return MessageRequests.send(call, "GET", "/moves", null).values().stream()
+        return MessageRequests.send(call, MessageOperations.MOVES.at(call.vhost(), call.arg(0))).values().stream()
                 .filter(move -> move.path("id").equals(started.path("id")))
                 .findAny()
                 .orElseThrow(() -> CtlException.error(
@@ -147,7 +148,7 @@ public final class MoveVerbs {
     }
 
     private static void list(Invocation call) {
-        JsonNode moves = MessageRequests.send(call, "GET", "/moves", null);
+        JsonNode moves = MessageRequests.send(call, MessageOperations.MOVES.at(call.vhost(), call.arg(0)));
         call.printInfo("Listing moves of " + MessageRequests.describeQueue(call) + " ...");
         Listing listing = new Listing(call, List.of("id", "action", "dry_run", "state", "moved", "total", "reason"));
         for (JsonNode move : moves) {
@@ -167,6 +168,6 @@ public final class MoveVerbs {
 
     private static void cancel(Invocation call) {
         call.announce("Cancelling the move from " + MessageRequests.describeQueue(call) + " ...");
-        MessageRequests.send(call, "DELETE", "/moves", null);
+        MessageRequests.send(call, MessageOperations.CANCEL_MOVE.at(call.vhost(), call.arg(0)));
     }
 }

@@ -1,12 +1,13 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.QueueOperations;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,17 +37,17 @@ public final class PauseVerbs {
             body.put("seconds", call.positiveIntOption("seconds", 0));
         }
         call.announce("Pausing deliveries of " + QueueVerbs.describeQueue(call, "in") + " ...");
-        setPause(call, "pause", body);
+        setPause(call, QueueOperations.PAUSE, body);
     }
 
     private static void resume(Invocation call) {
         call.announce("Resuming deliveries of " + QueueVerbs.describeQueue(call, "in") + " ...");
-        setPause(call, "resume", ValueFormatter.newObject());
+        setPause(call, QueueOperations.RESUME, ValueFormatter.newObject());
     }
 
-    private static void setPause(Invocation call, String action, ObjectNode body) {
-        ControlClient.requireOk(call.request("GET", QueueVerbs.path(call) + "?disable_stats=true", null));
-        call.request("PUT", QueueVerbs.path(call, action), body)
+    private static void setPause(Invocation call, Operation<?> operation, ObjectNode body) {
+        call.send(QueueOperations.GET.at(call.vhost(), call.arg(0)).withoutStats());
+        call.request(operation.at(call.vhost(), call.arg(0)).withBody(body))
                 .bodyOrThrow(CtlException.error(
                         CtlException.UNAVAILABLE,
                         "Node " + call.node() + " cannot pause queues. Upgrade all nodes first"));

@@ -6,6 +6,9 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.verb.health.AlarmVerbs;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.QueueOperations;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -21,12 +24,12 @@ public final class QueueOperationWaiter {
     private QueueOperationWaiter() {}
 
     /** Waits until all mirrors are in sync. Fails if mirrors remain out of sync and none is making progress. */
-    static void awaitInSync(Invocation call, String path) {
+    static void awaitInSync(Invocation call) {
         long startNanos = System.nanoTime();
         long lastActiveNanos = startNanos;
         while (true) {
             List<JsonNode> unsynced =
-                    Await.retry(REPORT_SECONDS, () -> fetchUnsynced(call, path), QueueOperationWaiter::noneRunning);
+                    Await.retry(REPORT_SECONDS, () -> fetchUnsynced(call), QueueOperationWaiter::noneRunning);
             if (unsynced.isEmpty()) {
                 return;
             }
@@ -49,8 +52,9 @@ public final class QueueOperationWaiter {
         }
     }
 
-    private static List<JsonNode> fetchUnsynced(Invocation call, String path) {
-        return call.client().get(path).path("replication").path("replicas").values().stream()
+    private static List<JsonNode> fetchUnsynced(Invocation call) {
+        JsonNode queue = call.send(QueueOperations.GET.at(call.vhost(), call.arg(0)));
+        return queue.path("replication").path("replicas").values().stream()
                 .filter(replica -> !replica.path("in_sync").asBoolean())
                 .toList();
     }
@@ -69,9 +73,9 @@ public final class QueueOperationWaiter {
     }
 
     /** Starts a rebalance, and waits until its replicas and leaders have moved. */
-    public static void rebalance(Invocation call, String selection) {
-        Response started = call.request("POST", "/rebalance/queues" + selection, null);
-        if (started.isMissing() && selection.startsWith("/")) {
+    public static void rebalance(Invocation call, Call<?> request) {
+        Response started = call.request(request);
+        if (started.isMissing() && request.operation() == ClusterOperations.REBALANCE_TYPE) {
             throw RebalanceRequests.unsupportedType(call);
         }
         ControlClient.requireOk(started);
@@ -79,7 +83,7 @@ public final class QueueOperationWaiter {
         while (true) {
             Response response = Await.retry(
                     REPORT_SECONDS,
-                    () -> call.request("GET", "/rebalance/progress", null),
+                    () -> call.request(ClusterOperations.PROGRESS.at()),
                     result -> !result.isOk() || result.body().path("ended").asBoolean());
             if (response.isMissing()) {
                 call.printInfo(

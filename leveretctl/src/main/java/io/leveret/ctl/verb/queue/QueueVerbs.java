@@ -6,16 +6,18 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
-import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.MessageOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueType;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that synchronise, purge, delete and rebalance queues. */
 public final class QueueVerbs {
@@ -80,27 +82,23 @@ public final class QueueVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    static String path(Invocation call, String... segments) {
-        return PercentEncoding.path("queues", call.vhost(), call.arg(0)) + PercentEncoding.path(segments);
-    }
-
     static String describeQueue(Invocation call, String preposition) {
         return "queue '" + call.arg(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
     }
 
     private static void sync(Invocation call) {
-        Response queue = call.request("GET", path(call), null);
+        Response queue = call.request(QueueOperations.GET.at(call.vhost(), call.arg(0)));
         call.printInfo("Synchronising " + describeQueue(call, "in") + " ...");
         JsonNode view = ControlClient.requireOk(queue).body();
         if (!view.has("slave_nodes")) {
             throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
-        call.call("POST", path(call, "actions"), actionBody("sync"));
-        QueueOperationWaiter.awaitInSync(call, path(call));
+        call.send(QueueOperations.ACTION.at(call.vhost(), call.arg(0)).withBody(Map.of("action", "sync")));
+        QueueOperationWaiter.awaitInSync(call);
     }
 
     private static void cancelSync(Invocation call) {
-        Response queue = call.request("GET", path(call), null);
+        Response queue = call.request(QueueOperations.GET.at(call.vhost(), call.arg(0)));
         call.printInfo("Stopping synchronising " + describeQueue(call, "in") + " ...");
         boolean isSyncing = ControlClient.requireOk(queue).body().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
@@ -108,12 +106,13 @@ public final class QueueVerbs {
             call.print("not_syncing");
             return;
         }
-        call.call("POST", path(call, "actions"), actionBody("cancel_sync"));
+        call.send(QueueOperations.ACTION.at(call.vhost(), call.arg(0)).withBody(Map.of("action", "cancel_sync")));
     }
 
     private static void trace(Invocation call) {
         call.printInfo("Waiting for the next message of " + describeQueue(call, "in") + " ...");
-        JsonNode steps = call.call("GET", path(call, "trace"), null).path("steps");
+        JsonNode steps =
+                call.send(MessageOperations.TRACE.at(call.vhost(), call.arg(0))).path("steps");
         if (steps.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
@@ -135,55 +134,45 @@ public final class QueueVerbs {
         }
     }
 
-    private static ObjectNode actionBody(String name) {
-        return ValueFormatter.newObject().put("action", name);
-    }
-
     private static void rebalance(Invocation call) {
-        call.client().get("/node");
+        call.requireRunning();
         if (call.has("cancel")) {
             RebalanceRequests.cancel(call);
             return;
         }
         call.printInfo(call.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
 
-        String query = Stream.of("by", "vhost-pattern", "queue-pattern")
-                .filter(call::has)
-                .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
-                .collect(Collectors.joining("&"));
-        if (call.has("leaders-only")) {
-            query += (query.isEmpty() ? "" : "&") + "leaders-only=true";
-        }
-        String selection = typeSegment(call) + (query.isEmpty() ? "" : "?" + query);
         if (call.has("dry-run")) {
-            RebalanceRequests.preview(call, selection);
+            RebalanceRequests.preview(call, selectQueues(call, ClusterOperations.PLAN, ClusterOperations.PLAN_TYPE));
         } else {
-            QueueOperationWaiter.rebalance(call, selection);
+            QueueOperationWaiter.rebalance(
+                    call, selectQueues(call, ClusterOperations.REBALANCE, ClusterOperations.REBALANCE_TYPE));
         }
     }
 
-    /** Returns the queue type as a path segment. An older node would ignore a query parameter, and move all queues. */
-    private static String typeSegment(Invocation call) {
+    /** Builds a rebalance request. The type is in the path, as an older node would ignore a query parameter. */
+    private static Call<?> selectQueues(Invocation call, Operation<?> allTypes, Operation<?> oneType) {
         String keyword = call.args().isEmpty() ? "all" : call.arg(0);
-        if (Stream.of(QueueType.values()).anyMatch(type -> type.hasKeyword(keyword))) {
-            return "/" + keyword;
-        }
-        if (!keyword.equals("all")) {
+        boolean isType = Stream.of(QueueType.values()).anyMatch(type -> type.hasKeyword(keyword));
+        if (!isType && !keyword.equals("all")) {
             call.warn("'" + keyword + "' is neither classic nor quorum, so this applies to queues of all types");
         }
-        return "";
+        return call.withOptions(isType ? oneType.at(keyword) : allTypes.at(), "by", "vhost-pattern", "queue-pattern")
+                .withFlag("leaders-only", call.has("leaders-only"));
     }
 
     private static void delete(Invocation call) {
-        Response queue = call.request("GET", path(call), null);
+        Response queue = call.request(QueueOperations.GET.at(call.vhost(), call.arg(0)));
         String condition = (call.has("if-empty") ? " if queue is empty" : "")
                 + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
                 + (call.has("if-unused") ? " if queue is unused" : "");
         call.printInfo("Deleting " + describeQueue(call, "on") + condition + " ...");
         JsonNode readyCount = queue.bodyOrThrow(CtlException.error(CtlException.USAGE, "Queue not found"))
                 .path("messages_ready");
-        String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
-        Response response = call.request("DELETE", path(call) + query, null);
+        Response response = call.request(QueueOperations.DELETE
+                .at(call.vhost(), call.arg(0))
+                .with("if-empty", String.valueOf(call.has("if-empty")))
+                .with("if-unused", String.valueOf(call.has("if-unused"))));
         if (response.isMissing()) {
             throw CtlException.error(CtlException.USAGE, "Queue not found");
         }
@@ -200,6 +189,6 @@ public final class QueueVerbs {
 
     private static void purge(Invocation call) {
         call.announce("Purging " + describeQueue(call, "in") + " ...");
-        call.call("DELETE", path(call, "contents"), null);
+        call.send(QueueOperations.PURGE.at(call.vhost(), call.arg(0)));
     }
 }

@@ -10,7 +10,9 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.NodeOperations;
+import io.leveret.model.api.Operation;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueType;
 import java.util.List;
@@ -20,8 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that add and remove the members (replicas) of quorum queues. */
 public final class QuorumMemberVerbs {
-    private static final String ADD = "PUT";
-    private static final String REMOVE = "DELETE";
     private static final int CONFLICT = 409;
     private static final Option MEMBERSHIP = Option.ignored("--membership", "<membership>");
     private static final Option ERRORS_ONLY =
@@ -35,14 +35,14 @@ public final class QuorumMemberVerbs {
                                 "add_member",
                                 Group.REPLICATION,
                                 "Adds a member (replica) of a quorum queue on the given node",
-                                call -> changeOne(call, ADD, "Adding a replica for"))
+                                call -> changeOne(call, QueueOperations.ADD_MEMBER, "Adding a replica for"))
                         .withArguments("<queue> <node>")
                         .withOptions(Option.VHOST, MEMBERSHIP),
                 Verb.of(
                                 "delete_member",
                                 Group.REPLICATION,
                                 "Removes a quorum queue's member (replica) from the given node",
-                                call -> changeOne(call, REMOVE, "Removing a replica of"))
+                                call -> changeOne(call, QueueOperations.DELETE_MEMBER, "Removing a replica of"))
                         .withArguments("<queue> <node>")
                         .withOptions(Option.VHOST),
                 Verb.of(
@@ -71,13 +71,13 @@ public final class QuorumMemberVerbs {
                         .withOptions(ERRORS_ONLY));
     }
 
-    private static void changeOne(Invocation call, String method, String action) {
+    private static void changeOne(Invocation call, Operation<?> operation, String action) {
         call.announce(action + " queue " + call.arg(0) + " on node " + call.arg(1) + "...");
-        ControlClient.requireOk(change(call, method, call.vhost(), call.arg(0), call.arg(1)));
+        ControlClient.requireOk(change(call, operation, call.vhost(), call.arg(0), call.arg(1)));
     }
 
-    private static Response change(Invocation call, String method, String vhost, String queue, String node) {
-        Response response = call.request(method, PercentEncoding.path("queues", vhost, queue, "members", node), null);
+    private static Response change(Invocation call, Operation<?> operation, String vhost, String queue, String node) {
+        Response response = call.request(operation.at(vhost, queue, node));
         // A node that has the route names the missing object.
         if (response.isMissing() && response.reason().equals("Not Found")) {
             throw CtlException.error(
@@ -97,7 +97,7 @@ public final class QuorumMemberVerbs {
         call.announce("Growing " + strategy + " quorum queues on " + node + "...");
         changeAll(
                 call,
-                ADD,
+                QueueOperations.ADD_MEMBER,
                 queue -> !members(queue).contains(node)
                         && (strategy.equals("all") || members(queue).size() % 2 == 0)
                         && vhosts.isIn(queue.path("vhost").asString(""))
@@ -114,22 +114,22 @@ public final class QuorumMemberVerbs {
 
     private static void shrink(Invocation call) {
         call.announce("Shrinking quorum queues on " + call.arg(0) + "...");
-        changeAll(call, REMOVE, queue -> members(queue).contains(call.arg(0)));
+        changeAll(call, QueueOperations.DELETE_MEMBER, queue -> members(queue).contains(call.arg(0)));
     }
 
     /** Changes the selected quorum queues. As in RabbitMQ, a refusal is listed and does not fail the command. */
-    private static void changeAll(Invocation call, String method, Predicate<JsonNode> isSelected) {
+    private static void changeAll(Invocation call, Operation<?> operation, Predicate<JsonNode> isSelected) {
         String node = call.arg(0);
-        call.client().get(PercentEncoding.path("nodes", node)); // fails if there is no such node
+        call.send(NodeOperations.GET.at(node)); // fails if there is no such node
         Listing listing = new Listing(call, List.of("vhost", "name", "size", "result"));
         int refusals = 0;
-        for (JsonNode queue : call.client().get("/queues?disable_stats=true")) {
+        for (JsonNode queue : call.send(QueueOperations.LIST.at().withoutStats())) {
             if (!QueueType.of(queue.path("type").asString("")).replicatesByMajority() || !isSelected.test(queue)) {
                 continue;
             }
             Response response = change(
                     call,
-                    method,
+                    operation,
                     queue.path("vhost").asString(""),
                     queue.path("name").asString(""),
                     node);

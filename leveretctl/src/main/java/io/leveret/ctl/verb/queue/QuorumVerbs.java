@@ -11,7 +11,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.health.HealthVerbs;
-import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.ReplicaView;
 import java.io.ByteArrayOutputStream;
@@ -55,7 +55,7 @@ public final class QuorumVerbs {
     }
 
     private static JsonNode fetchQueue(Invocation call) {
-        return call.client().get(PercentEncoding.path("queues", call.vhost(), call.arg(0)));
+        return call.send(QueueOperations.GET.at(call.vhost(), call.arg(0)));
     }
 
     private static void status(Invocation call) {
@@ -79,7 +79,7 @@ public final class QuorumVerbs {
     }
 
     private static void checkInitialSync(Invocation call) {
-        List<JsonNode> lagging = call.client().get("/queues?disable_stats=true").values().stream()
+        List<JsonNode> lagging = call.send(QueueOperations.LIST.at().withoutStats()).values().stream()
                 .filter(queue -> QueueType.of(queue.path("type").asString("")).replicatesByMajority())
                 .filter(queue -> replicas(queue).values().stream()
                         .anyMatch(replica -> replica.path("node").asString("").equals(call.node())

@@ -2,6 +2,8 @@ package io.leveret.ctl.verb.queue;
 
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
+import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.Operation.Call;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -10,10 +12,10 @@ import tools.jackson.databind.JsonNode;
 final class RebalanceRequests {
     private RebalanceRequests() {}
 
-    /** @param selection the rest of the request target: a queue type, a query, both or neither */
-    static void preview(Invocation call, String selection) {
-        JsonNode plan = call.request("GET", "/rebalance/plan" + selection, null)
-                .bodyOrThrow(selection.startsWith("/") ? unsupportedType(call) : unsupportedOption(call, "--dry-run"));
+    static void preview(Invocation call, Call<?> request) {
+        boolean hasType = request.operation() == ClusterOperations.PLAN_TYPE;
+        JsonNode plan = call.request(request)
+                .bodyOrThrow(hasType ? unsupportedType(call) : unsupportedOption(call, "--dry-run"));
         List<String> lines = new ArrayList<>();
         plan.path("replicas").forEach(moves -> lines.add(describeMoves(moves, "replica")));
         plan.path("leaders").forEach(moves -> lines.add(describeMoves(moves, "leader")));
@@ -36,7 +38,7 @@ final class RebalanceRequests {
             return;
         }
         JsonNode result =
-                call.request("DELETE", "/rebalance/queues", null).bodyOrThrow(unsupportedOption(call, "--cancel"));
+                call.request(ClusterOperations.CANCEL_REBALANCE.at()).bodyOrThrow(unsupportedOption(call, "--cancel"));
         int count = result.path("cancelled").asInt();
         call.printResult(
                 count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
