@@ -141,7 +141,7 @@ public final class BackupRestorer {
         if (response.isMissing()) {
             return ValueFormatter.newObject();
         }
-        JsonNode progress = ControlClient.requireOk(response).body().path("value");
+        JsonNode progress = response.bodyOrThrow().path("value");
         if (progress.path("complete").asBoolean(false)) {
             throw CtlException.error(
                     CtlException.DATA_ERROR,

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 
 /** Sends requests to the control API of one node. The cluster's secret signs every request and is never sent. */
@@ -112,19 +113,53 @@ public final class ControlClient {
             return status == 404;
         }
 
+        /** Returns the body on success, and throws otherwise. */
+        public JsonNode bodyOrThrow() {
+            if (isOk()) {
+                return body;
+            }
+            if (!isMissing()) {
+                throw CtlException.error(CtlException.UNAVAILABLE, reason());
+            }
+            String missing = NotFoundMessages.describe(path, body.path("reason").asString(""));
+            if (version < ControlVersion.CURRENT) {
+                missing += "\nThe node runs an earlier release, which may lack this command.";
+            }
+            // Keep "not_found" on its own line, because rabbitmqctl prints only that, and scripts match it.
+            throw CtlException.error(CtlException.UNAVAILABLE, "not_found\n" + missing);
+        }
+
         /** Returns the body on success. Throws the given exception on 404, and the standard one on other errors. */
         public JsonNode bodyOrThrow(CtlException ifMissing) {
+            requireFound(ifMissing);
+            return bodyOrThrow();
+        }
+
+        /** Like {@link #bodyOrThrow(CtlException)}, with the exit status {@link CtlException#UNAVAILABLE}. */
+        public JsonNode bodyOrThrow(String ifMissing) {
+            return bodyOrThrow(CtlException.error(CtlException.UNAVAILABLE, ifMissing));
+        }
+
+        /** Returns the body on success, and null on 404. Throws on other errors. */
+        public @Nullable JsonNode bodyOrNull() {
+            return isMissing() ? null : bodyOrThrow();
+        }
+
+        /** Returns the body on success, and an empty array on 404. Throws on other errors. */
+        public JsonNode bodyOrEmpty() {
+            return isMissing() ? JsonNodeFactory.instance.arrayNode() : bodyOrThrow();
+        }
+
+        /** Throws the given exception on 404, and accepts any other status. */
+        public void requireFound(CtlException ifMissing) {
             if (isMissing()) {
                 throw ifMissing;
             }
-            return requireOk(this).body();
         }
 
         /** Accepts success or 404, since deleting an object that does not exist is not an error. */
         public void requireOkOrMissing() {
-            if (!isMissing()) {
-                requireOk(this);
-            }
+            bodyOrNull();
         }
 
         public String reason() {
@@ -165,7 +200,7 @@ public final class ControlClient {
 
     /** Sends a request and returns the body. Throws if the response is not successful. */
     public JsonNode send(Call<?> request) {
-        return requireOk(request(request)).body();
+        return request(request).bodyOrThrow();
     }
 
     /** Sends a request and returns the response, whatever its status. */
@@ -189,25 +224,6 @@ public final class ControlClient {
             throw new NodeUnreachableException(address, response.reason());
         }
         return response;
-    }
-
-    /** Returns the response if it is successful, and throws otherwise. */
-    public static Response requireOk(Response response) {
-        if (response.isOk()) {
-            return response;
-        }
-        if (!response.isMissing()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, response.reason());
-        }
-        // Keep "not_found" on its own line, because rabbitmqctl prints only that, and scripts match it.
-        throw CtlException.error(
-                CtlException.UNAVAILABLE,
-                "not_found\n"
-                        + NotFoundMessages.describe(
-                                response.path(), response.body().path("reason").asString(""))
-                        + (response.version() < ControlVersion.CURRENT
-                                ? "\nThe node runs an earlier release, which may lack this command."
-                                : ""));
     }
 
     private Response exchange(Call<?> call) throws IOException {

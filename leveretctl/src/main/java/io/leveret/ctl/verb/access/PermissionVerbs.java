@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.access;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
@@ -9,7 +8,6 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
-import io.leveret.model.api.Operation;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.PermissionOperations;
 import io.leveret.model.api.UserOperations;
@@ -43,35 +41,25 @@ public final class PermissionVerbs {
                                 "list_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user permissions in a virtual host",
-                                call -> listForVhost(call, VhostOperations.PERMISSIONS, "permissions", COLUMNS_BY_USER))
+                                call -> listForVhost(call, false))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists topic permissions in a virtual host",
-                                call -> listForVhost(
-                                        call,
-                                        VhostOperations.TOPIC_PERMISSIONS,
-                                        "topic permissions",
-                                        TOPIC_COLUMNS_BY_USER))
+                                call -> listForVhost(call, true))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_user_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists permissions of a user across all virtual hosts",
-                                call -> listForUser(call, UserOperations.PERMISSIONS, "permissions", COLUMNS_BY_VHOST)
-                                        .printList())
+                                call -> listForUser(call, false).printList())
                         .withArguments("<username>"),
                 Verb.of(
                                 "list_user_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user topic permissions",
-                                call -> listForUser(
-                                                call,
-                                                UserOperations.TOPIC_PERMISSIONS,
-                                                "topic permissions",
-                                                TOPIC_COLUMNS_BY_VHOST)
-                                        .printWithoutHeader())
+                                call -> listForUser(call, true).printWithoutHeader())
                         .withArguments("<username>"));
     }
 
@@ -115,18 +103,15 @@ public final class PermissionVerbs {
 
     private static void checkUserExists(Invocation call) {
         Response user = call.request(UserOperations.GET.at(call.arg(0)));
-        if (user.isMissing()) {
-            throw CtlException.error(CtlException.NO_USER, "User " + call.arg(0) + " does not exist");
-        }
+        user.requireFound(CtlException.error(CtlException.NO_USER, "User " + call.arg(0) + " does not exist"));
     }
 
     /** Fails if the user or the vhost does not exist, with a different message and exit code for each case. */
     private static void checkUserAndVhostExist(Invocation call) {
         checkUserExists(call);
         Response vhost = call.request(VhostOperations.GET.at(call.vhost()));
-        if (vhost.isMissing()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
-        }
+        vhost.requireFound(
+                CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist"));
     }
 
     private static void set(Invocation call) {
@@ -160,7 +145,7 @@ public final class PermissionVerbs {
                     "{:invalid_regexp, '" + matcher.group(1) + "', {'" + matcher.group(2) + "', " + matcher.group(3)
                             + "}}");
         }
-        ControlClient.requireOk(response);
+        response.bodyOrThrow();
     }
 
     private static void setTopic(Invocation call) {
@@ -183,10 +168,9 @@ public final class PermissionVerbs {
     }
 
     private static void clearTopic(Invocation call) {
-        call.requireRunning();
         boolean hasExchange = call.args().size() > 1;
-        call.printInfo("Clearing topic permissions " + (hasExchange ? "on \"" + call.arg(1) + "\" " : "")
-                + "for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        call.announce("Clearing topic permissions " + (hasExchange ? "on \"" + call.arg(1) + "\" " : "") + "for user \""
+                + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkUserAndVhostExist(call);
         Call<?> request = hasExchange
                 ? PermissionOperations.CLEAR_TOPIC.at(call.vhost(), call.arg(0), call.arg(1))
@@ -194,17 +178,20 @@ public final class PermissionVerbs {
         call.request(request).requireOkOrMissing();
     }
 
-    private static void listForVhost(Invocation call, Operation<?> operation, String label, List<String> columns) {
+    private static void listForVhost(Invocation call, boolean isTopic) {
+        var operation = isTopic ? VhostOperations.TOPIC_PERMISSIONS : VhostOperations.PERMISSIONS;
         Response response = call.request(operation.at(call.vhost()));
-        call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
-        new Listing(call, columns)
+        call.printInfo("Listing " + (isTopic ? "topic " : "") + "permissions for vhost \"" + call.vhost() + "\" ...");
+        new Listing(call, isTopic ? TOPIC_COLUMNS_BY_USER : COLUMNS_BY_USER)
                 .addAll(response.bodyOrThrow(CtlException.noVhost(call.vhost())))
                 .printList();
     }
 
-    private static Listing listForUser(Invocation call, Operation<?> operation, String label, List<String> columns) {
+    private static Listing listForUser(Invocation call, boolean isTopic) {
+        var operation = isTopic ? UserOperations.TOPIC_PERMISSIONS : UserOperations.PERMISSIONS;
         Response response = call.request(operation.at(call.arg(0)));
-        call.printInfo("Listing " + label + " for user \"" + call.arg(0) + "\" ...");
-        return new Listing(call, columns).addAll(response.bodyOrThrow(UserVerbs.noSuchUser(call.arg(0))));
+        call.printInfo("Listing " + (isTopic ? "topic " : "") + "permissions for user \"" + call.arg(0) + "\" ...");
+        return new Listing(call, isTopic ? TOPIC_COLUMNS_BY_VHOST : COLUMNS_BY_VHOST)
+                .addAll(response.bodyOrThrow(UserVerbs.noSuchUser(call.arg(0))));
     }
 }

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.access;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
@@ -82,8 +81,7 @@ public final class UserVerbs {
     }
 
     private static @Nullable JsonNode fetchUser(Invocation call) {
-        Response response = call.request(UserOperations.GET.at(call.arg(0)));
-        return response.isMissing() ? null : ControlClient.requireOk(response).body();
+        return call.request(UserOperations.GET.at(call.arg(0))).bodyOrNull();
     }
 
     private static JsonNode requireExisting(Invocation call, @Nullable JsonNode user) {
@@ -136,9 +134,8 @@ public final class UserVerbs {
     }
 
     private static void authenticate(Invocation call) {
-        call.requireRunning();
         String user = call.arg(0);
-        call.printInfo("Authenticating user \"" + user + "\" ...");
+        call.announce("Authenticating user \"" + user + "\" ...");
         if (verifyCredentials(call, user, readPassword(call, 1)) == null) {
             throw CtlException.error(
                     CtlException.DATA_ERROR,
@@ -154,9 +151,7 @@ public final class UserVerbs {
     public static @Nullable JsonNode verifyCredentials(Invocation call, String user, String password) {
         var login = AuthOperations.AUTHENTICATE.at().with("by", "operator").with("with", "password");
         Response response = call.request(login.withBody(credentials(user, password)));
-        return response.status() == 401
-                ? null
-                : ControlClient.requireOk(response).body();
+        return response.status() == 401 ? null : response.bodyOrThrow();
     }
 
     /** Builds the body of an authentication request, which is treated as a login from localhost. */
@@ -250,11 +245,10 @@ public final class UserVerbs {
     }
 
     private static void clearLimits(Invocation call) {
-        call.requireRunning();
         String user = call.arg(0);
         boolean clearsAll = call.arg(1).equals("all");
-        call.printInfo("Clearing " + (clearsAll ? "all limits" : "\"" + call.arg(1) + "\" limit") + " for user \""
-                + user + "\" ...");
+        call.announce("Clearing " + (clearsAll ? "all limits" : "\"" + call.arg(1) + "\" limit") + " for user \"" + user
+                + "\" ...");
         for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(call.arg(1))) {
             call.request(UserOperations.CLEAR_LIMIT.at(user, limit)).requireOkOrMissing();
         }

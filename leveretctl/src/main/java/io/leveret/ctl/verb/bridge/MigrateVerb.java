@@ -11,6 +11,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
 import io.leveret.model.api.MigrationOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -77,12 +78,10 @@ public final class MigrateVerb {
         }
     }
 
-    /** Throws if the response is an error. A 404 (no migration) is reported with the node's own message. */
-    private static Response requireSuccess(Response response) {
-        if (response.isMissing()) {
-            throw CtlException.error(CtlException.DATA_ERROR, response.reason());
-        }
-        return ControlClient.requireOk(response);
+    /** Sends a request and returns the body. A 404 (no migration) is reported with the node's own message. */
+    private static JsonNode send(Invocation call, Call<?> request) {
+        Response response = call.request(request);
+        return response.bodyOrThrow(CtlException.error(CtlException.DATA_ERROR, response.reason()));
     }
 
     private static void check(Invocation call) {
@@ -93,8 +92,8 @@ public final class MigrateVerb {
         } else {
             body.put(FROM, sourceUri(call));
         }
-        Response response = call.request(MigrationOperations.CHECK.at().withBody(body));
-        MigrationReport report = printReport(call, requireSuccess(response));
+        MigrationReport report =
+                printReport(call, send(call, MigrationOperations.CHECK.at().withBody(body)));
         long impossible = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossible > 0) {
             throw CtlException.error(
@@ -133,8 +132,8 @@ public final class MigrateVerb {
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        Response response = call.request(MigrationOperations.START.at().withBody(body));
-        MigrationReport report = printReport(call, requireSuccess(response));
+        MigrationReport report =
+                printReport(call, send(call, MigrationOperations.START.at().withBody(body)));
         if (report.test() != null) {
             call.printInfo("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
         }
@@ -148,10 +147,10 @@ public final class MigrateVerb {
     }
 
     /** Prints the findings that need attention and a summary, and returns the parsed report. */
-    private static MigrationReport printReport(Invocation call, Response response) {
-        MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
+    private static MigrationReport printReport(Invocation call, JsonNode body) {
+        MigrationReport report = ControlClient.JSON.treeToValue(body, MigrationReport.class);
         if (call.isJson()) {
-            call.print(response.body());
+            call.print(body);
             return report;
         }
         Listing listing = new Listing(call, List.of("kind", "vhost", "name", "result", "note"));
@@ -207,8 +206,7 @@ public final class MigrateVerb {
     }
 
     private static void status(Invocation call) {
-        JsonNode body =
-                requireSuccess(call.request(MigrationOperations.STATUS.at())).body();
+        JsonNode body = send(call, MigrationOperations.STATUS.at());
         if (call.isJson()) {
             call.print(body);
             return;
@@ -253,12 +251,12 @@ public final class MigrateVerb {
 
     private static void drain(Invocation call) {
         String pattern = call.args().size() > 1 ? call.arg(1) : ".*";
-        requireSuccess(call.request(MigrationOperations.DRAIN.at().withBody(Map.of("pattern", pattern))));
+        send(call, MigrationOperations.DRAIN.at().withBody(Map.of("pattern", pattern)));
         call.printInfo("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
     private static void reverse(Invocation call) {
-        requireSuccess(call.request(MigrationOperations.REVERSE.at()));
+        send(call, MigrationOperations.REVERSE.at());
         call.printInfo(
                 "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                         + " then 'migrate drain'.");
@@ -266,9 +264,8 @@ public final class MigrateVerb {
 
     private static void finish(Invocation call) {
         String flag = call.has(FORCE) ? FORCE : "ignore-clients";
-        Response response =
-                requireSuccess(call.request(MigrationOperations.FINISH.at().withFlag(flag, call.has(flag))));
-        MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
+        JsonNode body = send(call, MigrationOperations.FINISH.at().withFlag(flag, call.has(flag)));
+        MigrationReport report = ControlClient.JSON.treeToValue(body, MigrationReport.class);
         for (MigrationFinding finding : report.findings()) {
             if (finding.result().equals(MigrationFinding.IMPOSSIBLE)) {
                 String prefix = finding.vhost() == null ? "" : finding.name() + " in vhost " + finding.vhost() + ": ";

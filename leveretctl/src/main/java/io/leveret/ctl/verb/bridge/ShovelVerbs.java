@@ -1,7 +1,6 @@
 package io.leveret.ctl.verb.bridge;
 
 import io.leveret.ctl.client.ControlClient.Response;
-import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
@@ -48,9 +47,7 @@ public final class ShovelVerbs {
     }
 
     private static void requireFound(Invocation call, Response response) {
-        response.bodyOrThrow(CtlException.error(
-                CtlException.UNAVAILABLE,
-                "Shovel with the given name was not found in virtual host '" + call.vhost() + "'"));
+        response.bodyOrThrow("Shovel with the given name was not found in virtual host '" + call.vhost() + "'");
     }
 
     private static void status(Invocation call) {

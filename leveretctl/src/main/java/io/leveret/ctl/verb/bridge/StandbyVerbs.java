@@ -1,7 +1,5 @@
 package io.leveret.ctl.verb.bridge;
 
-import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
@@ -83,14 +81,10 @@ public final class StandbyVerbs {
 
     private static void follow(Invocation call) {
         Map<String, Object> body = Map.of("uris", parseUris(call), "force", call.has("force"));
-        Response response =
-                call.request(StandbyOperations.FOLLOW.at(call.vhost()).withBody(body));
-        if (response.isMissing()) {
-            throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "node " + call.node() + " runs an older release. Upgrade all nodes first");
-        }
-        JsonNode warning = ControlClient.requireOk(response).body().path("warning");
+        JsonNode warning = call.request(
+                        StandbyOperations.FOLLOW.at(call.vhost()).withBody(body))
+                .bodyOrThrow("node " + call.node() + " runs an older release. Upgrade all nodes first")
+                .path("warning");
         if (call.args().size() == 3) {
             call.printInfo("The HTTP URI is ignored: replication needs only the AMQP port.");
         }
@@ -105,12 +99,9 @@ public final class StandbyVerbs {
 
     /** Fetches the vhosts that are replicated between two clusters. Empty if the node runs release 0.3.0. */
     private static List<JsonNode> fetchPairedVhosts(Invocation call) {
-        Response response = call.request(StandbyOperations.LIST.at());
-        return response.isMissing()
-                ? List.of()
-                : ControlClient.requireOk(response).body().values().stream()
-                        .filter(vhost -> isSelected(call, vhost))
-                        .toList();
+        return call.request(StandbyOperations.LIST.at()).bodyOrEmpty().values().stream()
+                .filter(vhost -> isSelected(call, vhost))
+                .toList();
     }
 
     private static List<JsonNode> filterNonActive(List<JsonNode> vhosts) {

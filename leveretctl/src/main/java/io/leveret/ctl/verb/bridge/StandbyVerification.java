@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.bridge;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
@@ -72,12 +71,8 @@ final class StandbyVerification {
         long comparedBefore = sum("compared");
         while (true) {
             Response response = call.request(StandbyOperations.VERIFY.at(vhost).withBody(body));
-            if (response.isMissing()) {
-                throw CtlException.error(
-                        CtlException.UNAVAILABLE,
-                        "node " + call.node() + " runs an older release, which cannot verify. Upgrade all nodes first");
-            }
-            JsonNode step = ControlClient.requireOk(response).body();
+            JsonNode step = response.bodyOrThrow(
+                    "node " + call.node() + " runs an older release, which cannot verify. Upgrade all nodes first");
             step.path("queues").forEach(row -> rows.add(((ObjectNode) row).put("vhost", vhost)));
             if (!step.has("cursor")) {
                 return;

@@ -50,11 +50,12 @@ final class ClusterStatus {
         this.nodes = call.send(NodeOperations.LIST.at());
         this.overview = call.send(ClusterOperations.OVERVIEW.at());
         this.features = call.send(ClusterOperations.LIST_FEATURES.at());
-        this.members = fetchMembers(call);
-        this.unreachablePorts = fetchUnreachablePorts(call);
-        ControlClient.Response response = call.request(ClusterOperations.INCOMPLETE_QUEUES.at());
+        // Older releases lack these operations.
+        this.members = call.request(ClusterOperations.MEMBERS.at()).bodyOrEmpty();
+        this.unreachablePorts =
+                call.request(ProcessOperations.CHECK_ALL_PORTS.at()).bodyOrNull();
         this.incompleteQueues =
-                response.isMissing() ? null : ControlClient.requireOk(response).body();
+                call.request(ClusterOperations.INCOMPLETE_QUEUES.at()).bodyOrNull();
     }
 
     static void print(Invocation call) {
@@ -63,8 +64,9 @@ final class ClusterStatus {
         }
         String state = call.client().state();
         if (NOT_SERVING_STATES.contains(state)) {
-            JsonNode members = fetchMembers(call);
-            JsonNode unreachablePorts = fetchUnreachablePorts(call);
+            JsonNode members = call.request(ClusterOperations.MEMBERS.at()).bodyOrEmpty();
+            JsonNode unreachablePorts =
+                    call.request(ProcessOperations.CHECK_ALL_PORTS.at()).bodyOrNull();
             if (call.isJson()) {
                 call.print(
                         ValueFormatter.newObject().set("members", members).set("unreachable_ports", unreachablePorts));
@@ -82,19 +84,6 @@ final class ClusterStatus {
         } else {
             status.printText(state);
         }
-    }
-
-    /** Fetches the cluster members. Returns an empty list if the node runs release 0.2.0, which lacks the endpoint. */
-    private static JsonNode fetchMembers(Invocation call) {
-        ControlClient.Response response = call.request(ClusterOperations.MEMBERS.at());
-        return response.isMissing()
-                ? ValueFormatter.NODES.arrayNode()
-                : ControlClient.requireOk(response).body();
-    }
-
-    private static @Nullable JsonNode fetchUnreachablePorts(Invocation call) {
-        ControlClient.Response response = call.request(ProcessOperations.CHECK_ALL_PORTS.at());
-        return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
     private static String portLines(@Nullable JsonNode unreachablePorts) {

@@ -224,7 +224,7 @@ public final class MemberVerbs {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
         }
-        for (JsonNode queue : ControlClient.requireOk(response).body().path("only_copies")) {
+        for (JsonNode queue : response.bodyOrThrow().path("only_copies")) {
             call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
                     + queue.path("vhost").asString("") + "' "
                     + switch (queue.path("kind").asString("")) {

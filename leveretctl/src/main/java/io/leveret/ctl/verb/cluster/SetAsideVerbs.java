@@ -128,7 +128,7 @@ public final class SetAsideVerbs {
             if (isGone(call, entry, response)) {
                 warnGone(call, entry);
             } else {
-                ControlClient.requireOk(response);
+                response.bodyOrThrow();
                 call.printInfo("Deleted " + describe(entry));
             }
         }

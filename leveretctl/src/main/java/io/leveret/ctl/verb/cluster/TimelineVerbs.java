@@ -1,7 +1,6 @@
 package io.leveret.ctl.verb.cluster;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -97,9 +96,7 @@ public final class TimelineVerbs {
         for (var parameter : parameters.entrySet()) {
             request = request.with(parameter.getKey(), parameter.getValue());
         }
-        JsonNode entries = call.request(request)
-                .bodyOrThrow(CtlException.error(
-                        CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node()));
+        JsonNode entries = call.request(request).bodyOrThrow("timeline needs Leveret 1.1.0 or later on " + call.node());
         return entries.isEmpty() || entries.path(0).has("severity") ? entries : listLocally(call, query);
     }
 

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.definition;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
@@ -63,7 +62,8 @@ public final class ParameterVerbs {
     private static void clear(Invocation call) {
         call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
-        requireFound(call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1))));
+        call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1)))
+                .bodyOrThrow("Parameter does not exist");
     }
 
     private static void setGlobal(Invocation call) {
@@ -73,11 +73,7 @@ public final class ParameterVerbs {
 
     private static void clearGlobal(Invocation call) {
         call.announce("Clearing global runtime parameter \"" + call.arg(0) + "\" ...");
-        requireFound(call.request(ParameterOperations.CLEAR_GLOBAL.at(call.arg(0))));
-    }
-
-    private static void requireFound(Response response) {
-        response.bodyOrThrow(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
+        call.request(ParameterOperations.CLEAR_GLOBAL.at(call.arg(0))).bodyOrThrow("Parameter does not exist");
     }
 
     private static void list(Invocation call) {
@@ -85,7 +81,7 @@ public final class ParameterVerbs {
         call.printInfo("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
         VhostVerbs.checkExists(call);
         Listing listing = new Listing(call, List.of("component", "name", "value"));
-        ControlClient.requireOk(response).body().values().stream()
+        response.bodyOrThrow().values().stream()
                 .filter(param -> param.path("vhost").asString("").equals(call.vhost()))
                 .forEach(listing::addWithJsonValue);
         listing.printList();

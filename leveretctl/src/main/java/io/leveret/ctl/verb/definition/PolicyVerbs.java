@@ -107,9 +107,7 @@ public final class PolicyVerbs {
         Response response = call.has("dry-run")
                 ? Objects.requireNonNull(preview)
                 : call.request(kind.save.at(call.vhost(), call.arg(0)).withBody(body));
-        if (response.isMissing()) {
-            throw CtlException.noVhost(call.vhost());
-        }
+        response.requireFound(CtlException.noVhost(call.vhost()));
         printResult(call, response, preview);
         IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
@@ -147,7 +145,7 @@ public final class PolicyVerbs {
     }
 
     private static void printResult(Invocation call, Response response, @Nullable Response preview) {
-        JsonNode result = ControlClient.requireOk(response).body();
+        JsonNode result = response.bodyOrThrow();
         if (call.has("dry-run")) {
             call.printInfo("Dry run: nothing was changed.");
             call.printResult(PolicyPreviewFormatter.format(result), result);
@@ -175,9 +173,7 @@ public final class PolicyVerbs {
             call.printInfo("Clearing " + label + " \"" + call.arg(0) + "\" on vhost \"" + call.vhost() + "\" ...");
             response = call.request(kind.delete.at(call.vhost(), call.arg(0)));
         }
-        if (response.isMissing()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
-        }
+        response.requireFound(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
         printResult(call, response, preview);
     }
 

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.definition;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
@@ -122,9 +121,7 @@ public final class VhostVerbs {
     private static void update(Invocation call) {
         Response existing = call.request(VhostOperations.GET.at(call.arg(0)));
         call.printInfo("Updating metadata of vhost \"" + call.arg(0) + "\" ...");
-        if (existing.isMissing()) {
-            throw CtlException.noVhost(call.arg(0));
-        }
+        existing.requireFound(CtlException.noVhost(call.arg(0)));
         save(call);
     }
 
@@ -169,13 +166,11 @@ public final class VhostVerbs {
     }
 
     private static void setTags(Invocation call) {
-        call.requireRunning();
         List<String> tags = call.args().subList(1, call.args().size());
-        call.printInfo(
-                "Setting tags for virtual host \"" + call.arg(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        if (call.request(VhostOperations.GET.at(call.arg(0))).isMissing()) {
-            throw CtlException.error(CtlException.DATA_ERROR, "Virtual host \"" + call.arg(0) + "\" does not exist");
-        }
+        call.announce("Setting tags for virtual host \"" + call.arg(0) + "\" to [" + String.join(", ", tags) + "] ...");
+        call.request(VhostOperations.GET.at(call.arg(0)))
+                .requireFound(CtlException.error(
+                        CtlException.DATA_ERROR, "Virtual host \"" + call.arg(0) + "\" does not exist"));
         JsonNode body = ValueFormatter.newObject().set("tags", ValueFormatter.toNode(tags));
         call.send(VhostOperations.SAVE.at(call.arg(0)).withBody(body));
     }
@@ -188,9 +183,7 @@ public final class VhostVerbs {
     }
 
     public static void checkExists(Invocation call) {
-        if (call.request(VhostOperations.GET.at(call.vhost())).isMissing()) {
-            throw CtlException.noVhost(call.vhost());
-        }
+        call.request(VhostOperations.GET.at(call.vhost())).requireFound(CtlException.noVhost(call.vhost()));
     }
 
     private static void listLimits(Invocation call) {
@@ -203,7 +196,7 @@ public final class VhostVerbs {
         if (!call.has("global")) {
             checkExists(call);
         }
-        JsonNode limits = ControlClient.requireOk(response).body();
+        JsonNode limits = response.bodyOrThrow();
         if (call.has("global") || call.isJson()) {
             Listing listing = new Listing(call, List.of("vhost", "limits"));
             limits.forEach(listing::addWithJsonValue);

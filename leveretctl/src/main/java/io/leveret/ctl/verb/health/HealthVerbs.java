@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.health;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
@@ -144,7 +143,10 @@ public final class HealthVerbs {
     /** Returns the result of a check, passed or failed, and throws if the node cannot run it. */
     public static Response runCheck(Invocation call, Call<?> check) {
         Response response = call.request(check);
-        return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
+        if (response.status() != 503 || !response.body().has("status")) {
+            response.bodyOrThrow();
+        }
+        return response;
     }
 
     // ---- queues

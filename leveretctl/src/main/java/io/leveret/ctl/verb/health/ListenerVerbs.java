@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.health;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
@@ -132,7 +131,7 @@ public final class ListenerVerbs {
     private static List<JsonNode> fetchExpiring(Invocation call, String within, String unit) {
         Response response = call.request(HealthOperations.CERTIFICATES.at(within, unit));
         if (response.status() != 503 || !response.body().has("expired")) {
-            ControlClient.requireOk(response);
+            response.bodyOrThrow();
         }
         return new ArrayList<>(response.body().path("expired").values());
     }

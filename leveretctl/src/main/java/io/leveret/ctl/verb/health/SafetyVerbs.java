@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.health;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.ControlCharacters;
@@ -43,10 +42,8 @@ public final class SafetyVerbs {
         if (modes.size() != 1) {
             throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
-        ControlClient.Response response =
-                call.request(NodeOperations.WHAT_IF.at().with(modes.get(0), String.join(",", call.args())));
-        JsonNode forecast = response.bodyOrThrow(
-                CtlException.error(CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
+        JsonNode forecast = call.request(NodeOperations.WHAT_IF.at().with(modes.get(0), String.join(",", call.args())))
+                .bodyOrThrow("what_if needs Leveret 1.1.0 or later on " + call.node());
         call.printResult(formatForecast(forecast), forecast);
         String action = (call.has("stop") ? "stop " : "lose ") + joinNames(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.listing;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Group;
@@ -215,11 +214,8 @@ public final class ListingVerbs {
 
     /** Fetches the vhost's objects of one kind. As in rabbitmqctl, an unknown vhost yields an empty list. */
     private static JsonNode fetchForVhost(Invocation call, Operation<?> operation) {
-        ControlClient.Response response =
-                call.request(operation.at(call.vhost()).withFlag("internal", call.has("internal")));
-        return response.isMissing()
-                ? ValueFormatter.NODES.arrayNode()
-                : ControlClient.requireOk(response).body();
+        return call.request(operation.at(call.vhost()).withFlag("internal", call.has("internal")))
+                .bodyOrEmpty();
     }
 
     private static void listQueues(Invocation call) {

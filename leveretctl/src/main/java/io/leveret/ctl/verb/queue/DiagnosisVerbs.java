@@ -69,8 +69,7 @@ public final class DiagnosisVerbs {
             query.putArray("vhosts").add(call.vhost());
         }
         return call.request(QueueOperations.DIAGNOSE.at().withBody(query))
-                .bodyOrThrow(CtlException.error(
-                        CtlException.UNAVAILABLE, "Node " + call.node() + " cannot diagnose queues. Upgrade it first"));
+                .bodyOrThrow("Node " + call.node() + " cannot diagnose queues. Upgrade it first");
     }
 
     private static JsonNode value(JsonNode queue, String column) {

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
@@ -62,7 +61,7 @@ final class MessageRequests {
                     CtlException.UNAVAILABLE,
                     call.node() + " runs an older release, which does not support this operation. Upgrade it first");
         }
-        return ControlClient.requireOk(response).body();
+        return response.bodyOrThrow();
     }
 
     static String describeQueue(Invocation call) {

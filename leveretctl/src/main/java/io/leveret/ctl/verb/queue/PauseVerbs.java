@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
@@ -48,8 +47,6 @@ public final class PauseVerbs {
     private static void setPause(Invocation call, Operation<?> operation, ObjectNode body) {
         call.send(QueueOperations.GET.at(call.vhost(), call.arg(0)).withoutStats());
         call.request(operation.at(call.vhost(), call.arg(0)).withBody(body))
-                .bodyOrThrow(CtlException.error(
-                        CtlException.UNAVAILABLE,
-                        "Node " + call.node() + " cannot pause queues. Upgrade all nodes first"));
+                .bodyOrThrow("Node " + call.node() + " cannot pause queues. Upgrade all nodes first");
     }
 }

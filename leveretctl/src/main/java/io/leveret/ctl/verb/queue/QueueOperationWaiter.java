@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
@@ -78,7 +77,7 @@ public final class QueueOperationWaiter {
         if (started.isMissing() && request.operation() == ClusterOperations.REBALANCE_TYPE) {
             throw RebalanceRequests.unsupportedType(call);
         }
-        ControlClient.requireOk(started);
+        started.bodyOrThrow();
         long startNanos = System.nanoTime();
         while (true) {
             Response response = Await.retry(
@@ -90,7 +89,7 @@ public final class QueueOperationWaiter {
                         "The rebalance continues in the background: nodes before 1.0.0 do not report its progress");
                 return;
             }
-            JsonNode progress = ControlClient.requireOk(response).body();
+            JsonNode progress = response.bodyOrThrow();
             int plannedReplicas = progress.path("replicas_planned").asInt(0);
             String summary = "Moved "
                     + (plannedReplicas == 0

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
@@ -89,7 +88,7 @@ public final class QueueVerbs {
     private static void sync(Invocation call) {
         Response queue = call.request(QueueOperations.GET.at(call.vhost(), call.arg(0)));
         call.printInfo("Synchronising " + describeQueue(call, "in") + " ...");
-        JsonNode view = ControlClient.requireOk(queue).body();
+        JsonNode view = queue.bodyOrThrow();
         if (!view.has("slave_nodes")) {
             throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
@@ -100,7 +99,7 @@ public final class QueueVerbs {
     private static void cancelSync(Invocation call) {
         Response queue = call.request(QueueOperations.GET.at(call.vhost(), call.arg(0)));
         call.printInfo("Stopping synchronising " + describeQueue(call, "in") + " ...");
-        boolean isSyncing = ControlClient.requireOk(queue).body().path("replication").path("replicas").values().stream()
+        boolean isSyncing = queue.bodyOrThrow().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
         if (!isSyncing) {
             call.print("not_syncing");
@@ -173,16 +172,14 @@ public final class QueueVerbs {
                 .at(call.vhost(), call.arg(0))
                 .with("if-empty", String.valueOf(call.has("if-empty")))
                 .with("if-unused", String.valueOf(call.has("if-unused"))));
-        if (response.isMissing()) {
-            throw CtlException.error(CtlException.USAGE, "Queue not found");
-        }
+        response.requireFound(CtlException.error(CtlException.USAGE, "Queue not found"));
         if (response.reason().contains("not empty")) {
             throw CtlException.error(CtlException.USAGE, "Queue is not empty");
         }
         if (response.reason().contains("in use")) {
             throw CtlException.error(CtlException.USAGE, "Queue is in use");
         }
-        ControlClient.requireOk(response);
+        response.bodyOrThrow();
         String count = readyCount.isNumber() ? readyCount.asString() : "an unknown number of";
         call.printOutcome("Queue was successfully deleted with " + count + " ready messages");
     }

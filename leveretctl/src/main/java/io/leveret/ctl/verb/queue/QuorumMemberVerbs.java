@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb.queue;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
@@ -73,7 +72,7 @@ public final class QuorumMemberVerbs {
 
     private static void changeOne(Invocation call, Operation<?> operation, String action) {
         call.announce(action + " queue " + call.arg(0) + " on node " + call.arg(1) + "...");
-        ControlClient.requireOk(change(call, operation, call.vhost(), call.arg(0), call.arg(1)));
+        change(call, operation, call.vhost(), call.arg(0), call.arg(1)).bodyOrThrow();
     }
 
     private static Response change(Invocation call, Operation<?> operation, String vhost, String queue, String node) {
@@ -137,7 +136,7 @@ public final class QuorumMemberVerbs {
                 refusals++;
                 listing.add(row(queue, members(queue).size(), "error: " + response.reason()));
             } else {
-                int size = ControlClient.requireOk(response).body().path("size").asInt();
+                int size = response.bodyOrThrow().path("size").asInt();
                 if (!call.has("errors-only")) {
                     listing.add(row(queue, size, "ok"));
                 }
