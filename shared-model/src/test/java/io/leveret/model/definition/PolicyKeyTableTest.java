@@ -3,8 +3,8 @@ package io.leveret.model.definition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.definition.PolicyKey.Trait;
+import io.leveret.testing.GeneratedFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 /** Generates the tables of the policy reference from {@link PolicyKey}, and checks that the page is current. */
 class PolicyKeyTableTest {
     private static final Path PAGE = Path.of("..", "docs/reference/policies.md");
-    private static final String REGENERATE = "mvn -q -pl shared-model test -Dtest=PolicyKeyTableTest -Dpolicies.write";
 
     @Test
     void referenceIsCurrent() throws IOException {
-        String page = String.join("\n", Files.readAllLines(PAGE)) + "\n";
+        String page = GeneratedFiles.read(PAGE);
         page = replaceRows(
                 page,
                 "| Key | Values |",
@@ -38,13 +37,7 @@ class PolicyKeyTableTest {
                 "| Argument | Values |",
                 key -> key.has(Trait.ARGUMENT_ONLY),
                 key -> List.of(code(key.argument()), values(key), objects(key), meaning(key)));
-        if (System.getProperty("policies.write") != null) {
-            Files.writeString(PAGE, page);
-        }
-
-        assertThat(Files.readAllLines(PAGE))
-                .as("the page differs from PolicyKey. To regenerate it, run: " + REGENERATE)
-                .containsExactlyElementsOf(page.lines().toList());
+        GeneratedFiles.assertCurrent(PAGE, page);
     }
 
     private static String replaceRows(

@@ -10,9 +10,8 @@ import io.leveret.model.control.MoveRequest;
 import io.leveret.model.timeline.Topics;
 import io.leveret.model.view.BrowsedMessage;
 import io.leveret.model.view.DeadLetterView;
+import io.leveret.testing.GeneratedFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Checks that the committed OpenAPI document and the reference of HTTP operations are current and complete. */
 class OpenApiTest {
-    private static final String REGENERATE = "mvn -q -pl shared-model test -Dtest=OpenApiTest -Dopenapi.write";
     private static final JsonNode DOCUMENT = new OpenApiGenerator()
             .generate(new JsonMapper().readTree(Path.of("src/test/resources/openapi-examples.json")));
 
@@ -114,13 +112,6 @@ class OpenApiTest {
     }
 
     private static void assertCurrent(String name, String expected) throws IOException {
-        Path file = Path.of("..", name);
-        if (System.getProperty("openapi.write") != null) {
-            Files.writeString(file, expected);
-        }
-        assertThat(file)
-                .as("%s is outdated. To regenerate it, run: %s", name, REGENERATE)
-                .usingCharset(StandardCharsets.UTF_8)
-                .hasContent(expected);
+        GeneratedFiles.assertCurrent(Path.of("..", name), expected);
     }
 }

@@ -3,6 +3,7 @@ package io.leveret.model.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.settings.SettingRule.Effect;
+import io.leveret.testing.GeneratedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The keys of {@code rabbitmq.conf} in the table of settings come from the catalogue. People write the other columns. */
 class SettingsTableTest {
     private static final Path PAGE = Path.of("..", "docs/reference/configuration.md");
-    private static final String REGENERATE = "mvn -q -pl shared-model test -Dtest=SettingsTableTest -Dsettings.write";
+    private static final String REGENERATE = "mvn -q -pl shared-model test -Dtest=SettingsTableTest -Ddocs.write";
 
     /** The first two cells of a row. The second one has the keys. */
     private static final Pattern ROW = Pattern.compile("(?m)^\\| ([^|]+) \\|[^|]*\\|");
@@ -38,13 +39,7 @@ class SettingsTableTest {
     void theKeysInTheTableAreThoseOfTheCatalogue() throws IOException {
         String page = Files.readString(PAGE);
         String generated = ROW.matcher(page).replaceAll(row -> Matcher.quoteReplacement(withKeys(row)));
-        if (System.getProperty("settings.write") != null) {
-            Files.writeString(PAGE, generated);
-        }
-
-        assertThat(Files.readAllLines(PAGE))
-                .as("the page differs from catalogue.txt. To regenerate it, run: " + REGENERATE)
-                .containsExactlyElementsOf(generated.lines().toList());
+        GeneratedFiles.assertCurrent(PAGE, generated);
     }
 
     @Test

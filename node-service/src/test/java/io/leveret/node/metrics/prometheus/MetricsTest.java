@@ -24,6 +24,7 @@ import io.leveret.node.server.NodeProcess;
 import io.leveret.node.setaside.SetAsideStore;
 import io.leveret.node.tls.ClientTls;
 import io.leveret.testing.FreePorts;
+import io.leveret.testing.GeneratedFiles;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -202,6 +203,22 @@ class MetricsTest {
                     .forEach(label -> absent.add(name + "{" + label + "}"));
         }
         return absent;
+    }
+
+    @Test
+    void referenceIsCurrent() throws Exception {
+        await().until(() -> node.setAsideMessageCount().isPresent());
+        try (Connection connection = CLIENTS.newConnection()) {
+            Channel channel = connection.createChannel();
+            String queue = channel.queueDeclare().getQueue();
+            publish(channel, queue, 2);
+            channel.basicGet(queue, true);
+            String scrape = get("/metrics/per-object")
+                    + get("/metrics/detailed?family=vhost_status&family=exchange_names&family=exchange_bindings");
+
+            GeneratedFiles.assertBodyCurrent(
+                    Path.of("..", "docs/reference/metrics.md"), MetricReference.generate(scrape));
+        }
     }
 
     @Test
