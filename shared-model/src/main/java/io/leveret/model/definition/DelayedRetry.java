@@ -66,7 +66,8 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
         return policy.definition().containsKey(PolicyKey.DELAYED_RETRY_TYPE.key());
     }
 
-    private static @Nullable Object value(PolicyKey key, Map<String, Object> arguments, Map<String, Object> policy) {
+    /** Returns the effective value of a retry key, or null. Ignores an invalid argument. */
+    public static @Nullable Object value(PolicyKey key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = parse(arguments.get(key.argument()));
         Object value = argument != null && key.type().accepts(argument)
                 ? PolicyPrecedence.value(key.key(), Map.of(key.argument(), argument), policy)
