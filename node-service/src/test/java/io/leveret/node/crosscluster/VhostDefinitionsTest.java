@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.ChangeCodec;
@@ -57,5 +59,22 @@ class VhostDefinitionsTest {
                 .isEqualTo(new QueuePause(1, 2));
         assertThat(new RecordReader(snapshot.bytes()).getList(ChangeCodec::read))
                 .noneMatch(DefinitionChange.PauseQueue.class::isInstance);
+    }
+
+    @Test
+    void hidesInheritingPolicyFromOlderFollowers() throws LinkException {
+        VhostName vhost = new VhostName("v");
+        PolicyDefinition policy = new PolicyDefinition(vhost, "p", "", ApplyTo.ALL, 0, Map.of("inherit", true));
+        DefinitionsImage image = new PutVhost(new VhostDefinition(vhost, "", List.of()))
+                .applyTo(DefinitionsImage.EMPTY)
+                .image();
+
+        DefinitionsSnapshot snapshot = new VhostDefinitions(
+                        new DefinitionChange.PutPolicy(policy).applyTo(image).image(), vhost)
+                .snapshot();
+
+        assertThat(VhostDefinitions.of(snapshot, vhost).image().policies(vhost)).containsValue(policy);
+        assertThat(new RecordReader(snapshot.bytes()).getList(ChangeCodec::read))
+                .noneMatch(DefinitionChange.PutPolicy.class::isInstance);
     }
 }

@@ -64,6 +64,34 @@ class PolicyIT {
     }
 
     @Test
+    void inheritingPolicyKeepsMirrorsAndAlternateExchange() throws Exception {
+        cluster.ctl(1, "set_policy", "base", "^stack", "{'ha-mode':'all','alternate-exchange':'amq.fanout'}");
+        cluster.ctl(1, "set_policy", "cap", "^stack", "{'inherit':true,'max-length':1,'overflow':'reject-publish'}");
+        cluster.ctl(1, "set_policy", "poison", "^stack", "{'inherit':true,'delivery-limit':1}");
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.exchangeDeclare("stack", "direct");
+            channel.queueDeclare("stack", true, false, false, Map.of());
+            channel.queueBind("stack", "amq.fanout", "");
+            cluster.awaitInSync("stack", 2);
+            channel.confirmSelect();
+            channel.basicPublish("stack", "unbound", null, new byte[1]);
+            assertThat(channel.waitForConfirms(60_000)).isTrue();
+            channel.basicPublish("stack", "unbound", null, new byte[1]);
+            assertThat(channel.waitForConfirms(60_000)).isFalse();
+        }
+
+        assertThat(cluster.get("/api/queues/%2F/stack").path("policy").asString())
+                .isEqualTo("cap");
+        assertThat(cluster.get("/api/exchanges/%2F/stack/policies")
+                        .at("/settings/0/name")
+                        .asString())
+                .isEqualTo("base");
+        assertThat(cluster.ctl(2, "explain_policies", "stack").out())
+                .contains("ha-mode\tall\tpolicy\tbase", "max-length\t1\tpolicy\tcap", "false\ta classic queue skips");
+    }
+
+    @Test
     void aPolicyOfNodesMovesTheLeaderOnlyToAMirrorInSync() throws Exception {
         try (Connection connection = cluster.connect(1)) {
             Channel channel = connection.createChannel();

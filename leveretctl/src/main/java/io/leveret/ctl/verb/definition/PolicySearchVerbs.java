@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
@@ -24,6 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that find policies that enable mirroring or that match a given object. */
 public final class PolicySearchVerbs {
+    private static final Option OBJECT_TYPE =
+            Option.withValue("--object-type", "<queue | exchange>", "The kind of object (default: queue)");
+
     private PolicySearchVerbs() {}
 
     public static List<Verb> all() {
@@ -49,10 +53,14 @@ public final class PolicySearchVerbs {
                                 "Lists the policies that match a queue or exchange, the highest priority first",
                                 PolicySearchVerbs::listMatching)
                         .withArguments("<name>")
-                        .withOptions(
-                                Option.VHOST,
-                                Option.withValue(
-                                        "--object-type", "<queue | exchange>", "The kind of object (default: queue)")));
+                        .withOptions(Option.VHOST, OBJECT_TYPE),
+                Verb.of(
+                                "explain_policies",
+                                Group.POLICIES,
+                                "Shows where each setting of a queue or exchange comes from, and why other policies do not apply",
+                                PolicySearchVerbs::explain)
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST, OBJECT_TYPE));
     }
 
     private static List<JsonNode> fetchMirroringPolicies(Invocation call, PolicyOperations kind) {
@@ -92,11 +100,37 @@ public final class PolicySearchVerbs {
                 .map(policy -> kind + " " + policy.path("name").asString("") + " enables classic queue mirroring");
     }
 
-    private static void listMatching(Invocation call) {
+    private static String objectType(Invocation call) {
         String type = call.options().getOrDefault("object-type", "queue");
         if (!type.equals("queue") && !type.equals("exchange")) {
             throw UsageException.badArgument("--object-type must be queue or exchange");
         }
+        return type;
+    }
+
+    private static void explain(Invocation call) {
+        String type = objectType(call);
+        var operation = type.equals("queue") ? PolicyOperations.EXPLAIN_QUEUE : PolicyOperations.EXPLAIN_EXCHANGE;
+        JsonNode report = call.request(operation.at(call.vhost(), call.arg(0)))
+                .bodyOrThrow(CtlException.error(
+                        CtlException.DATA_ERROR,
+                        "vhost '" + call.vhost() + "' has no " + type + " '" + call.arg(0)
+                                + "', or the node runs a release before 1.3.0"));
+        if (call.isJson()) {
+            call.print(report);
+            return;
+        }
+        new Listing(call, List.of("key", "value", "source", "name", "note"))
+                .addAll(report.path("settings"))
+                .printList();
+        call.print("");
+        new Listing(call, List.of("name", "kind", "priority", "applies", "reason"))
+                .addAll(report.path("policies"))
+                .printStream();
+    }
+
+    private static void listMatching(Invocation call) {
+        String type = objectType(call);
         String name = call.arg(0);
         var getter = type.equals("queue") ? QueueOperations.GET : ExchangeOperations.GET;
         Response response = call.request(getter.at(call.vhost(), name));
