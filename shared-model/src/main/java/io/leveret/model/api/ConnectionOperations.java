@@ -28,7 +28,7 @@ public final class ConnectionOperations {
             .expose(Tag.MANAGEMENT, "Lists the connections of a user")
             .accepts(Query.PAGED);
     public static final Operation<Void> CLOSE_OF_USER = delete("connections/username/{name}")
-            .refusesIgnored("vhost", "node")
+            .refusesIgnored("vhost", "node", "connection", "connection_name", "peer_host", "pattern")
             .expose(Tag.MANAGEMENT, "Closes the connections of a user");
     public static final Operation<List<ChannelView>> CHANNELS = list("channels", ChannelView.class)
             .forward(Tag.MANAGEMENT, "Lists all channels")

@@ -40,7 +40,7 @@ public final class QueueOperations {
             .audited(Audit.action("save", "queue"), GET)
             .responds(201, 204);
     public static final Operation<Void> DELETE = delete("queues/{vhost}/{name}")
-            .refusesIgnored(Selectors.MESSAGES)
+            .refusesIgnored("ids", "message_id", "filter")
             .refusesIgnored(Selectors.COUNT)
             .forward(Tag.MANAGEMENT, "Deletes a queue")
             .accepts(Query.IF_UNUSED, Query.IF_EMPTY)
@@ -52,7 +52,7 @@ public final class QueueOperations {
     public static final Operation<Void> PURGE = delete("queues/{vhost}/{name}/contents")
             .refusesIgnored(Selectors.MESSAGES)
             .refusesIgnored(Selectors.COUNT)
-            .refusesIgnored("if-unused")
+            .refusesIgnored("if-unused", "if-empty")
             .forward(Tag.MANAGEMENT, "Purges a queue")
             .audited(Audit.action("purge", "queue"));
     public static final Operation<Void> PAUSE = put("queues/{vhost}/{name}/pause", PauseRequest.class)

@@ -39,6 +39,7 @@ class SelectorGuardTest extends AdminTest {
             DELETE vhosts/v?if-empty=true          |                                          | if-empty
             DELETE topic-permissions/v/u           | {"exchange":"x"}                         | exchange
             DELETE connections/username/u?vhost=v  |                                          | vhost
+            DELETE queues/v/q/contents?if-empty    |                                          | if-empty
             POST rebalance/queues?queue-pattern=a  |                                          | queue-pattern
             POST migration/drain                   | {"patern":"^a"}                          | patern
             POST definitions?vhost=v               | {}                                       | vhost
@@ -59,6 +60,7 @@ class SelectorGuardTest extends AdminTest {
             DELETE queues/v/q?if-unused              |                                      | queues/v/q?if-unused=true
             DELETE queues/v/q                        | {"ifEmpty":true}                     | queues/v/q?if-empty=true
             DELETE queues/v/q?if-empty=False         | {"dry_run":false}                    | queues/v/q
+            DELETE queues/v/q                        | {"state":"running","messages":3}     | queues/v/q
             DELETE exchanges/v/x?ifunused=1          |                                      | exchanges/v/x?if-unused=true
             POST rebalance/queues                    | leaders_only=true                    | queues?leaders-only=true
             DELETE queues/v/q/contents?_=1           | {"vhost":"v","name":"q","mode":"x"}  | queues/v/q/contents
