@@ -174,7 +174,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><systemPropertyVariables><selection>${selection}</selection></systemPropertyVariables></configuration>
+        <configuration>
+          <systemPropertyVariables>
+            <selection>${selection}</selection>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <!-- Scripts find the jars by a pattern, so those of another version must not stay beside them. -->

@@ -42,6 +42,7 @@
         <configuration>
           <systemPropertyVariables>
             <selection>${selection}</selection>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             <admin.cds>${admin.cds}</admin.cds>
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
