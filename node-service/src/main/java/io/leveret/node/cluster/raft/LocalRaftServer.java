@@ -72,6 +72,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private final List<RaftPeer> initialVoters;
     private final ElectionPolicy electionPolicy = new ElectionPolicy();
     private final RaftAddressUpdater addressUpdater = new RaftAddressUpdater();
+    private final RaftShutdownFilter shutdownFilter = new RaftShutdownFilter();
     private long lastStepDownNanos;
     private int stepDownCount;
     private final RaftAdminClient adminClient;
@@ -126,8 +127,9 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         TlsMaterial tls = settings.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 params,
-                (server, services) ->
-                        (tls == null ? server : server.sslContext(RaftTls.serverContext(tls))).intercept(interceptor));
+                (server, services) -> (tls == null ? server : server.sslContext(RaftTls.serverContext(tls)))
+                        .intercept(interceptor)
+                        .addTransportFilter(shutdownFilter));
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(params, RaftTls.clientConfig(tls));
         }
@@ -417,6 +419,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
             adminClient.close();
             rpc.close();
         } finally {
+            shutdownFilter.rejectNewConnections();
             server.close();
         }
     }
