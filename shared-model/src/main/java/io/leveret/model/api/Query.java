@@ -80,7 +80,7 @@ public enum Query {
             text("source_queue", "Selects the dead letters from this queue."),
             text("state", "Selects the messages in this state.", "ready", "unacked", "retrying", "delayed")),
     SCENARIO(
-            text("lose", "The nodes that fail, separated by commas."),
+            text("lose", "The nodes that fail, separated by commas. Set either lose, stop or lose-zone."),
             text("stop", "The nodes that stop gracefully, separated by commas."),
             text("lose-zone", "The zones that fail, separated by commas.")),
     BY(text("by", "Balances the number of queues (default), or their message rates.", "number", "load")),

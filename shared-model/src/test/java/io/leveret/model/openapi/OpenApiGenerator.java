@@ -118,6 +118,10 @@ final class OpenApiGenerator {
             json.put("x-required-tag", tag.word());
         }
         addParameters(json.putArray("parameters"), operation);
+        if (!operation.query().isEmpty()) {
+            // Gives a generated Java client a request builder, instead of a method with up to 18 optional arguments.
+            json.put("x-group-parameters", true);
+        }
         if (operation.requestType() != Void.class) {
             json.set(
                     "requestBody",

@@ -152,6 +152,9 @@ final class SchemaGenerator {
                 && (inclusion(component) == JsonInclude.Include.ALWAYS
                         || (isRequest && component.getType() == List.class))) {
             schema.put("nullable", true);
+        } else {
+            // What is null in Java is omitted from the JSON.
+            schema.put("description", description.replaceAll("\\bnull\\b", "absent"));
         }
         if (component.getType() == String.class) {
             Matcher choices = CHOICES.matcher(description);

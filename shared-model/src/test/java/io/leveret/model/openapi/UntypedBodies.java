@@ -266,7 +266,8 @@ final class UntypedBodies {
      * The active cluster to replicate from.
      *
      * @param uris the AMQP URIs of its nodes, with a user and password
-     * @param force whether to follow although the vhost has messages or queues of its own here, which the copy replaces
+     * @param force whether to follow although the vhost has messages or queues of its own here. Its messages are
+     *     then set aside, and its definitions replaced
      */
     record FollowRequest(List<String> uris, @Nullable Boolean force) {}
 

@@ -8,6 +8,7 @@ import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
 import java.io.InputStream;
 import java.lang.reflect.Parameter;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
@@ -109,6 +111,29 @@ class ApiDocsControllerTest extends AdminTest {
                         target -> assertThat(description.at(target.substring(1)).isObject())
                                 .as(target)
                                 .isTrue());
+    }
+
+    @Test
+    void serverUrlIsThePathPrefix() throws Exception {
+        MockHttpServletRequest request = new MockHttpServletRequest();
+        request.setContextPath("/broker");
+
+        assertThat(description.at("/servers/0/url").asString()).isEqualTo("/");
+        assertThat(new ApiDocsController().openApi(request).getBody())
+                .asString()
+                .contains("\"servers\":[{\"url\":\"/broker\"}]");
+    }
+
+    @Test
+    void downloadAcceptsItsDocumentedMediaType() throws Exception {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create("http://127.0.0.1:" + port + "/api/queues/v/q/messages/1/body")
+                        .toURL()
+                        .openConnection();
+        connection.setRequestProperty("Accept", "application/octet-stream");
+
+        // Content negotiation, which would respond with 406, precedes authentication.
+        assertThat(connection.getResponseCode()).isEqualTo(401);
     }
 
     @Test
