@@ -121,7 +121,8 @@ final class LocalSource implements Source {
 
     @Override
     public void close() {
-        withSubscriber(BridgeSubscriber::close);
+        boolean countsRequeues = vhost == null || handle == null || vhost.countsCleanClose(handle.name());
+        withSubscriber(active -> active.close(countsRequeues));
         bridgeSubscriber = null;
         if (vhost != null && plan.source().spec() instanceof SourceSpec.Exchange) {
             vhost.deleteExclusiveQueues(owner);
@@ -223,12 +224,14 @@ final class LocalSource implements Source {
             share.release(unackedSizes.acknowledge(tag, isMultiple));
         }
 
-        void close() {
+        void close(boolean countsRequeues) {
             isClosed = true;
             share.close();
             Subscription active = subscription;
-            if (active != null) {
+            if (active != null && countsRequeues) {
                 active.close();
+            } else if (active != null) {
+                active.release();
             }
         }
     }

@@ -168,7 +168,10 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             case "BEGIN" -> transactions.begin(frame);
             case "COMMIT" -> transactions.commit(frame);
             case "ABORT" -> transactions.abort(frame);
-            case "DISCONNECT" -> afterConfirms(() -> host.onDisconnectFrame(frame.header(Frame.RECEIPT)));
+            case "DISCONNECT" -> {
+                channel.consumers().markCleanClose();
+                afterConfirms(() -> host.onDisconnectFrame(frame.header(Frame.RECEIPT)));
+            }
             case "CONNECT", "STOMP" -> throw StompException.nonFatal("Illegal command", "You have logged in already");
             default ->
                 throw StompException.nonFatal(

@@ -154,6 +154,19 @@ class BridgeLimitsTest {
         soon().until(() -> !status().has("reason"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"here", "remote"})
+    void deletingAShovelCostsNoDeliveryInExplicitMode(String source) throws Exception {
+        queue("from", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0, "x-delivery-count-mode", "explicit"), 3);
+        queue("to", Map.of("x-max-length", 0, "x-overflow", "reject-publish"), 0);
+        shovel(uri(source), uri("here"), Map.of("dest-queue", "to"));
+        awaitBlocked("is full");
+
+        endBridges();
+
+        assertThat(take("from", 3)).containsExactly(0, 1, 2);
+    }
+
     @Test
     void aRetryGoesOnlyToTheQueueThatRefused() throws Exception {
         queue("from", Map.of(), 8);

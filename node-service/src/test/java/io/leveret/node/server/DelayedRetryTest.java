@@ -9,20 +9,26 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.SocketConfigurator;
+import com.rabbitmq.client.SocketConfigurators;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,9 +44,15 @@ class DelayedRetryTest {
         for (Feature feature : List.of(Feature.CONSUMER_CLAIMS, Feature.DELAYED_RETRY, Feature.QUEUE_BACKUP)) {
             node.define(FeatureFlags.changeToEnable(feature.flag()));
         }
+        connection = connect(socket -> {});
+    }
+
+    private static Connection connect(SocketConfigurator configurator) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setPort(node.amqpPort);
-        connection = factory.newConnection();
+        factory.setAutomaticRecoveryEnabled(false);
+        factory.setSocketConfigurator(SocketConfigurators.defaultConfigurator().andThen(configurator));
+        return factory.newConnection();
     }
 
     @AfterAll
@@ -55,7 +67,12 @@ class DelayedRetryTest {
 
     /** Declares a queue with one message, which the returned channel holds under the delivery tag 1. */
     private static Channel holdMessage(String queue, Map<String, Object> arguments) throws Exception {
-        Channel channel = connection.createChannel();
+        return holdMessage(connection, queue, arguments);
+    }
+
+    private static Channel holdMessage(Connection client, String queue, Map<String, Object> arguments)
+            throws Exception {
+        Channel channel = client.createChannel();
         channel.queueDeclare(queue, true, false, false, arguments);
         channel.basicPublish("", queue, null, new byte[1]);
         await().until(() -> channel.basicGet(queue, false) != null);
@@ -89,6 +106,60 @@ class DelayedRetryTest {
 
         assertThat(awaitRequeue(way).has("retry")).isTrue();
         assertThat(connection.createChannel().basicGet(way, true)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reject", "nack", "recover", "timeout", "error", "lost"})
+    void explicitModeCountsFailures(String way) throws Exception {
+        String queue = "explicit." + way;
+        Map<String, Object> arguments = retryInAnHour("all");
+        arguments.put("x-delivery-count-mode", "explicit");
+        arguments.put("x-consumer-timeout", way.equals("timeout") ? 1 : 0);
+        AtomicReference<Socket> socket = new AtomicReference<>();
+        Connection worker = connect(socket::set);
+        Channel channel = holdMessage(worker, queue, arguments);
+
+        switch (way) {
+            case "reject" -> channel.basicReject(1, true);
+            case "nack" -> channel.basicNack(1, false, true);
+            case "recover" -> channel.basicRecover();
+            case "error" -> channel.basicAck(2, false);
+            case "lost" -> socket.get().close();
+            default -> await().until(() -> !channel.isOpen());
+        }
+
+        assertThat(awaitRequeue(queue).has("retry")).isTrue();
+        worker.abort();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"channel", "connection", "cancelled", "transaction"})
+    void explicitModeIgnoresACleanClose(String way) throws Exception {
+        String queue = "clean." + way;
+        Map<String, Object> arguments = retryInAnHour("all");
+        arguments.putAll(Map.of("x-delivery-count-mode", "explicit", "x-delivery-limit", 0));
+        try (Connection worker = connect(socket -> {})) {
+            Channel channel = holdMessage(worker, queue, arguments);
+            AtomicBoolean isDelivered = new AtomicBoolean();
+            String consumer = channel.basicConsume(queue, (tag, delivery) -> isDelivered.set(true), tag -> {});
+            channel.basicPublish("", queue, null, new byte[1]);
+            await().untilTrue(isDelivered);
+            if (way.equals("channel")) {
+                channel.close();
+            } else if (way.equals("cancelled")) {
+                channel.basicCancel(consumer);
+            } else if (way.equals("transaction")) {
+                channel.txSelect();
+                channel.basicAck(2, true);
+            }
+        }
+
+        Channel next = connection.createChannel();
+        for (int i = 0; i < 2; i++) {
+            GetResponse again = await().until(() -> next.basicGet(queue, true), Objects::nonNull);
+            assertThat(again.getEnvelope().isRedeliver()).isTrue();
+            assertThat(again.getProps().getHeaders()).isNull();
+        }
     }
 
     @Test

@@ -61,6 +61,11 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
         return value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy) != null;
     }
 
+    /** Whether the messages that a cleanly closing consumer returns count towards the limit and the backoff. */
+    public static boolean countsCleanClose(Map<String, Object> arguments, Map<String, Object> policy) {
+        return !"explicit".equals(value(PolicyKey.DELIVERY_COUNT_MODE, arguments, policy));
+    }
+
     /** Whether a policy has a retry type, which earlier releases neither obey nor consider when they match it. */
     public static boolean needsFeatureFlag(PolicyDefinition policy) {
         return policy.definition().containsKey(PolicyKey.DELAYED_RETRY_TYPE.key());
@@ -97,6 +102,11 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
             } else if (arguments.containsKey(name) && type == null) {
                 warnings.add(IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.DELAYED_RETRY_TYPE));
             }
+        }
+        PolicyKey mode = PolicyKey.DELIVERY_COUNT_MODE;
+        if (arguments.containsKey(mode.argument()) && !mode.type().accepts(arguments.get(mode.argument()))) {
+            warnings.add(IneffectiveSettings.warning(
+                    mode.argument(), "it is not " + mode.type().describe()));
         }
         DelayedRetry retry = of(arguments, policy);
         if (retry == null && type != null && !type.equals(DISABLED)) {

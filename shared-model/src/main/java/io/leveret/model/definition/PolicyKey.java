@@ -118,6 +118,10 @@ public enum PolicyKey {
 
     DELIVERY_LIMIT(define(atLeast(-1), QUORUM_QUEUES, TYPED, ARGUMENT, OPERATOR, Trait.LOWER_WINS, DISCARDS)
             .doc("How often a message may be requeued, or -1 for no limit. A classic queue also needs a retry type.")),
+    DELIVERY_COUNT_MODE(define(oneOf("all", "explicit"), QUEUES, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
+            .doc("explicit does not count or delay the messages that a cleanly closing consumer returns. Default: all.")
+            .invalid("delivery count mode: {key} must be {type}")
+            .flag("delivery_count_mode", Trait.REQUIRES_FLAG)),
     DELAYED_RETRY_TYPE(retry(oneOf("disabled", "all", "failed", "returned"), "delayed retry type")
             .doc("Which requeued messages wait: all, failed or returned.")
             .precedence(Rule.POLICY, Rule.OPERATOR_POLICY)

@@ -55,6 +55,19 @@ class DelayedRetryTest {
     }
 
     @Test
+    void anInvalidCountModeIsReportedAndDoesNotOverrideThePolicy() {
+        Map<String, Object> arguments = Map.of("x-delivery-count-mode", "some");
+
+        assertThat(DelayedRetry.countsCleanClose(arguments, Map.of())).isTrue();
+        assertThat(DelayedRetry.countsCleanClose(arguments, Map.of("delivery-count-mode", "explicit")))
+                .isFalse();
+        assertThat(DelayedRetry.warnings(arguments, Map.of()))
+                .singleElement()
+                .asString()
+                .startsWith("x-delivery-count-mode has no effect");
+    }
+
+    @Test
     void incompleteSettingsAreReported() {
         assertThat(DelayedRetry.warnings(Map.of("x-" + TYPE, "all"), Map.of()))
                 .containsExactly("x-delayed-retry-type has no effect, because the queue has no delayed-retry-min");

@@ -43,6 +43,7 @@ class UpgradeIT {
     private static final List<String> FLAGS_AFTER_1_2 = List.of(
             "atomic_deletion",
             "binary_routing_keys",
+            "delivery_count_mode",
             "pending_dead_letters",
             "policy_inheritance",
             "transactional_retry");

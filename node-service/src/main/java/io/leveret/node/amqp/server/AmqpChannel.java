@@ -153,6 +153,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     /** Closes the channel after its pending commands. Called when the client closes the connection. */
     void closeAfterPendingCommands() {
         isConnectionClosing = true;
+        openChannel.consumers().markCleanClose();
         if (state == State.OPEN) {
             commands.offer(CLOSE_COMMAND, 0);
         } else {
@@ -214,6 +215,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     }
 
     private void onClientClose() {
+        openChannel.consumers().markCleanClose();
         shutDown(State.CLOSED);
         // Defer close-ok to the end of the event loop batch, when the unacked messages are back in their queues.
         context.executor().atEndOfBatch(() -> {

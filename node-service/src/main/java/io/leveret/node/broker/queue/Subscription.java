@@ -42,6 +42,13 @@ public interface Subscription {
     /** Stops deliveries permanently, and requeues the unsettled ones. */
     void close();
 
+    /** Like {@link #close}, but the requeues are neither counted nor delayed. */
+    default void release() {
+        cancel();
+        settle(1, Long.MAX_VALUE, Settlement.RELEASE);
+        close();
+    }
+
     /** The outcome that a consumer chooses for a delivery. */
     enum Settlement {
         ACK,
@@ -50,10 +57,12 @@ public interface Subscription {
         /** Sends the message to the dead-letter exchange, or drops it if there is none. */
         REJECT,
         /** Requeues a message that is returned: basic.nack, basic.recover, or a consumer timeout. */
-        RETURN;
+        RETURN,
+        /** Requeues a message without counting or delaying it, because its consumer may never have tried it. */
+        RELEASE;
 
         public boolean isRequeue() {
-            return this == REQUEUE || this == RETURN;
+            return this == REQUEUE || this == RETURN || this == RELEASE;
         }
     }
 }

@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
@@ -199,6 +200,16 @@ public final class VirtualHost {
                         instanceof Number millis
                 ? OptionalLong.of(millis.longValue())
                 : OptionalLong.empty();
+    }
+
+    /** Whether a queue counts the messages that a cleanly closing consumer returns. */
+    public boolean countsCleanClose(QueueName queue) {
+        DefinitionsImage image = services.definitions().image();
+        QueueDefinition definition = image.queue(queue);
+        return definition == null
+                || DelayedRetry.countsCleanClose(
+                        definition.arguments(),
+                        policies.forQueue(image, definition).definition());
     }
 
     public CompletionStage<Void> bindQueue(

@@ -46,6 +46,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     private final ChannelPrefetch channelPrefetch;
 
     private int prefetch;
+    private boolean isCleanClose;
     private final ChannelTimeouts timeouts;
 
     /** Null until the channel is in transaction mode. */
@@ -442,6 +443,11 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
+    /** Records that the client has asked to close the channel or its connection. */
+    public void markCleanClose() {
+        isCleanClose = true;
+    }
+
     /** Closes all subscriptions of the channel, which makes the queues requeue their unsettled deliveries. */
     void close() {
         replies.close();
@@ -450,7 +456,8 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         consumers.clear();
         gets.clear();
         channelPrefetch.close();
-        sessions.forEach(DeliverySession::close);
+        sessions.forEach(session -> session.close(!isCleanClose
+                || context.vhost().countsCleanClose(session.queue().name())));
     }
 
     /**

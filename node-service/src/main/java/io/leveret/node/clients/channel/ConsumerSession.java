@@ -175,9 +175,9 @@ final class ConsumerSession extends DeliverySession {
     }
 
     @Override
-    void close() {
+    void close(boolean countsRequeues) {
         publishDeletedEvent();
-        super.close();
+        super.close(countsRequeues);
     }
 
     /** Called when the socket becomes writable again. */
@@ -229,7 +229,7 @@ final class ConsumerSession extends DeliverySession {
     /** Releases a cancelled consumer's subscription once the client has settled its last delivery. */
     void closeIfFinished() {
         if (isCancelled && unsettledCount == 0) {
-            close();
+            close(true);
         }
     }
 

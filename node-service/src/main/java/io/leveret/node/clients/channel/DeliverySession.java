@@ -94,14 +94,16 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     }
 
     /** Closes the subscription, which makes the queue requeue the unsettled deliveries. */
-    void close() {
+    void close(boolean countsRequeues) {
         if (isClosed) {
             return;
         }
         flushAcks();
         isClosed = true;
-        if (subscription != null) {
+        if (subscription != null && countsRequeues) {
             subscription.close();
+        } else if (subscription != null) {
+            subscription.release();
         }
     }
 

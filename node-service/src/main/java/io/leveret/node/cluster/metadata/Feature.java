@@ -77,6 +77,8 @@ public enum Feature {
     TRANSACTIONAL_RETRY("Keep a duplicate that is published in the transaction that acks its original"),
     /** An older node cannot decode due times, and matches no classic queue to a policy that has a delivery limit. */
     DELAYED_RETRY("Delay the redelivery of requeued messages"),
+    /** An older node counts the messages that a cleanly closing consumer returns, and may dead-letter them. */
+    DELIVERY_COUNT_MODE("Let queues ignore cleanly closing consumers when they count deliveries"),
     /** An older node cannot decode a publish that has an accept time. */
     MESSAGE_AGE("Record when queues accept their messages"),
     /** An older node cannot decode conditional deletions, and always deletes a delay queue with its exchange. */

@@ -118,7 +118,7 @@ final class DeliveryTracker {
     private void retain(long from, long to, Settlement settlement) {
         if (!settlement.isRequeue()) {
             recentCount += held.collectIds(from, to, settlement == Settlement.ACK ? recentAcks : recentRejections);
-        } else if (isCounted) {
+        } else if (isCounted && settlement != Settlement.RELEASE) {
             held.forEach(from, to, (number, epoch, index) -> {
                 MessageId id = new MessageId(epoch, index);
                 if (recentCount < Claim.MAX_DELIVERIES) {

@@ -14,6 +14,7 @@ import io.leveret.node.broker.vhost.ReplyAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,8 @@ final class RemoteFrame {
     private static final int IS_PERSISTENT = 1;
     private static final int IS_FLAGGED = 2;
     private static final Settlement[] SETTLEMENTS = {Settlement.ACK, Settlement.REQUEUE, Settlement.REJECT};
+    private static final List<Settlement> REQUEUE_VARIANTS =
+            List.of(Settlement.REQUEUE, Settlement.RETURN, Settlement.RELEASE);
     private static final Purpose[] PURPOSES = Purpose.values();
     private static final CancelReason[] REASONS = CancelReason.values();
 
@@ -86,17 +89,21 @@ final class RemoteFrame {
         return allocate(type, sessionId, 8).putLong(number).flip();
     }
 
-    /** Encodes a return as a requeue with a further byte, which older releases ignore. */
+    /** Encodes a return or a release as a requeue with a further byte, which older releases ignore. */
     static ByteBuffer settle(long sessionId, long from, long to, Settlement settlement) {
         ByteBuffer out = allocate(SETTLE, sessionId, 18).putLong(from).putLong(to);
-        return settlement == Settlement.RETURN
-                ? out.put((byte) Settlement.REQUEUE.ordinal()).put((byte) 1).flip()
+        int variant = REQUEUE_VARIANTS.indexOf(settlement);
+        return variant > 0
+                ? out.put((byte) Settlement.REQUEUE.ordinal())
+                        .put((byte) variant)
+                        .flip()
                 : out.put((byte) settlement.ordinal()).flip();
     }
 
     static Settlement readSettlement(ByteBuffer in) {
         Settlement settlement = byOrdinal(SETTLEMENTS, in.get());
-        return settlement == Settlement.REQUEUE && in.hasRemaining() && in.get() == 1 ? Settlement.RETURN : settlement;
+        int variant = settlement == Settlement.REQUEUE && in.hasRemaining() ? in.get() : 0;
+        return variant > 0 && variant < REQUEUE_VARIANTS.size() ? REQUEUE_VARIANTS.get(variant) : settlement;
     }
 
     static ByteBuffer cancelled(long sessionId, CancelReason reason) {

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RemoteFrameTest {
     private static ByteBuffer rest(ByteBuffer frame, byte type, long session) {
@@ -150,11 +152,12 @@ class RemoteFrameTest {
         assertThat(read.claim().lastNumber()).isEqualTo(7);
     }
 
-    @Test
-    void anOlderReleaseReadsAReturnAsARequeue() {
-        ByteBuffer frame = RemoteFrame.settle(1, 2, 3, Settlement.RETURN).position(RemoteFrame.HEAD_BYTES + 16);
+    @ParameterizedTest
+    @EnumSource(names = {"RETURN", "RELEASE"})
+    void anOlderReleaseReadsEachVariantAsARequeue(Settlement variant) {
+        ByteBuffer frame = RemoteFrame.settle(1, 2, 3, variant).position(RemoteFrame.HEAD_BYTES + 16);
 
-        assertThat(RemoteFrame.readSettlement(frame.duplicate())).isEqualTo(Settlement.RETURN);
+        assertThat(RemoteFrame.readSettlement(frame.duplicate())).isEqualTo(variant);
         assertThat(RemoteFrame.readSettlement(frame.limit(frame.position() + 1)))
                 .isEqualTo(Settlement.REQUEUE);
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts, due times and the age of messages survive a change of the leader. */
@@ -138,6 +139,25 @@ class RetryClusterTest {
         await().until(() -> subscriber.deliveries.size() == 4);
 
         assertThat(MessageProperties.of(subscriber.lastMessage).headers()).containsEntry("x-delivery-count", 3L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"classic, false", "classic, true", "quorum, false", "quorum, true"})
+    void aReleaseKeepsTheCountEvenIfTheLeaderFails(String type, boolean leaderFails) {
+        declare(type);
+        TestSubscriber subscriber = consume();
+        subscriber.settle(1, 1, Settlement.REQUEUE);
+        await().until(() -> subscriber.deliveries.size() == 2);
+        if (leaderFails) {
+            cluster.node("a").freeze();
+        }
+
+        subscriber.executeAndWait(subscriber.subscription()::release);
+        if (leaderFails) {
+            cluster.metadata.apply(new ClusterCommand.NodeDown(cluster.node("a").name, 1));
+        }
+
+        assertThat(MessageProperties.of(consume().lastMessage).headers()).containsEntry("x-delivery-count", 1L);
     }
 
     @Test

@@ -81,7 +81,7 @@ final class SettlementHandler {
     }
 
     private void requeue(long epoch, long index, Settlement settlement, Purpose purpose) {
-        if (deliveryLimit == QueueSettings.NOT_COUNTED || purpose == Purpose.MOVE) {
+        if (deliveryLimit == QueueSettings.NOT_COUNTED || purpose == Purpose.MOVE || settlement == Settlement.RELEASE) {
             retries.requeue(epoch, index, true);
             return;
         }
