@@ -236,7 +236,8 @@ groups:
         annotations:
           summary: "At this rate {{ $labels.instance }} has a disk alarm within four hours"
           description: >-
-            Find the queue that grows. Add consumers, give it a max-length-bytes, or enlarge the volume.
+            Find the queue that grows. Add consumers, enlarge the volume, or give it a policy with inherit,
+            max-length-bytes and overflow reject-publish.
 
       - alert: LeveretDiskHanging
         expr: leveret_disk_hanging == 1

@@ -1,6 +1,6 @@
 // Pages work without this script. It refreshes elements with data-refresh (seconds), updates the preview of the policy form
 // while the user types, submits a choice at once, follows links of RabbitMQ's UI, focuses the form that a link leads to,
-// shows the type of a known argument, continues a search for messages, and focuses the filter on "/".
+// shows the type of a known argument, filters the policy keys, continues a search for messages, and focuses the filter on "/".
 // A refresh never moves the focus, closes a fold or changes a form.
 "use strict";
 (() => {
@@ -169,6 +169,19 @@
           // The user can still press the button "Preview".
         }
       }, 400);
+    });
+  }
+
+  const keySearch = document.getElementById("key-search");
+  if (keySearch) {
+    const keys = [...document.querySelectorAll("#key-list li")];
+    keySearch.parentElement.hidden = false;
+    keySearch.addEventListener("keydown", (key) => key.key === "Enter" && key.preventDefault());
+    keySearch.addEventListener("input", (input) => {
+      input.stopPropagation(); // the preview does not depend on the search
+      const words = keySearch.value.toLowerCase().split(/\s+/);
+      keys.forEach((key) => (key.hidden = !words.every((word) => key.textContent.toLowerCase().includes(word))));
+      keySearch.nextElementSibling.textContent = `${keys.filter((key) => !key.hidden).length} of ${keys.length} keys`;
     });
   }
 

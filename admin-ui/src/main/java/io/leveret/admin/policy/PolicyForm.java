@@ -3,6 +3,7 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.admin.web.text.ErrorMessages;
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
@@ -52,6 +53,16 @@ public record PolicyForm(
     /** Creates an empty form with three blank rows, which is enough for a typical mirroring policy. */
     static PolicyForm empty(String vhost, String applyTo) {
         return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
+    }
+
+    /** Creates a form for a policy that matches only the given queue. */
+    static PolicyForm forQueue(String vhost, String name, String queue, int priority) {
+        return new PolicyForm(
+                vhost, name, exactPattern(queue), "queues", Integer.toString(priority), List.of(blankRow()), List.of());
+    }
+
+    static String exactPattern(String name) {
+        return "^" + name.replaceAll("[\\p{Punct}&&[^-_]]", "\\\\$0") + "$";
     }
 
     static PolicyForm of(PolicyView policy) {
@@ -122,6 +133,41 @@ public record PolicyForm(
         return withRows(result);
     }
 
+    /** Returns a copy in which the given keys have the other form's values, where it has any. */
+    PolicyForm withValuesOf(PolicyForm other, PolicyKey... keys) {
+        Map<String, DefinitionRow> kept = new LinkedHashMap<>();
+        for (PolicyKey key : keys) {
+            other.value(key).ifPresent(value -> kept.put(key.key(), DefinitionRow.of(key.key(), value)));
+        }
+        return withRows(
+                rows.stream().map(row -> kept.getOrDefault(row.key(), row)).toList());
+    }
+
+    PolicyForm withApplyTo(String newApplyTo) {
+        return new PolicyForm(vhost, name, pattern, newApplyTo, priority, rows, faults);
+    }
+
+    Optional<String> value(PolicyKey key) {
+        return rows.stream()
+                .filter(row -> row.key().equals(key.key()))
+                .map(DefinitionRow::value)
+                .findFirst();
+    }
+
+    public boolean has(PolicyKey key) {
+        return value(key).isPresent();
+    }
+
+    boolean hasKeys() {
+        return !rows.stream().allMatch(DefinitionRow::isEmpty);
+    }
+
+    /** Returns a warning for each key that makes classic queues skip the policy. */
+    public List<String> warnings() {
+        return IneffectiveSettings.checkClassicQueues(
+                applyTo, rows.stream().map(DefinitionRow::key).toList());
+    }
+
     /** Removes the row with the given 1-based number. */
     PolicyForm remove(int number) {
         List<DefinitionRow> remaining = new ArrayList<>(rows);
@@ -161,9 +207,12 @@ public record PolicyForm(
 
     /** Returns a copy with an additional error that the cluster reported. */
     PolicyForm withRefusal(BrokerRefusedException refusal) {
+        return withError(ErrorMessages.inWords(refusal.error().reason()));
+    }
+
+    PolicyForm withError(String message) {
         List<FieldError> errors = new ArrayList<>(faults);
-        errors.add(new FieldError(
-                FIRST_VALUE_FIELD, ErrorMessages.inWords(refusal.error().reason())));
+        errors.add(new FieldError(FIRST_VALUE_FIELD, message));
         return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, errors);
     }
 
@@ -193,8 +242,19 @@ public record PolicyForm(
         return pattern.isEmpty() ? PATTERN_FIELD : rows.get(0).isEmpty() ? "e-k1" : "e-save";
     }
 
+    /** Like {@link #nextField}, but does not skip the prompt of a task, which could then be scrolled out of view. */
+    String nextFieldAfterTask() {
+        String next = nextField();
+        for (int i = rows.size() - 1; i >= 0 && next.equals("e-save"); i--) {
+            if (!PolicyHints.promptFor(PolicyKey.of(rows.get(i).key())).isEmpty()) {
+                next = "e-v" + (i + 1);
+            }
+        }
+        return next;
+    }
+
     public boolean isUntouched() {
-        return name.isEmpty() && pattern.isEmpty() && rows.stream().allMatch(DefinitionRow::isEmpty);
+        return name.isEmpty() && pattern.isEmpty() && !hasKeys();
     }
 
     /** Returns the body of the control API request. The form must be valid. */

@@ -15,6 +15,8 @@ import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.view.PolicyReport;
 import io.leveret.model.view.PolicyView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
@@ -56,12 +58,14 @@ class PolicyPages {
     private final BrokerCommands commands;
     private final QueueList queueList;
     private final PolicyDeleter deleter;
+    private final DeadLetterQueueCreator deadLetterQueues;
 
     PolicyPages(BrokerQueries queries, BrokerCommands commands, QueueList queueList) {
         this.queueList = queueList;
         this.queries = queries;
         this.commands = commands;
         this.deleter = new PolicyDeleter(queries, commands);
+        this.deadLetterQueues = new DeadLetterQueueCreator(queries, commands);
     }
 
     @GetMapping("/" + PATH_PATTERN)
@@ -77,8 +81,37 @@ class PolicyPages {
         if (!edit.isEmpty()) {
             NoAccessException.requireVhostAccess(frame.user(), in);
             form = PolicyForm.of(queries.get(PolicyOperations.forPath(path).get.at(in, edit)));
+        } else if (request.getParameter("retry") != null && path.equals(POLICIES)) {
+            NoAccessException.requireVhostAccess(frame.user(), in);
+            form = retryForm(in, request.getParameter("retry"));
+            model.addAttribute("createsQueue", true);
         }
         return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
+    }
+
+    /** Returns a form that adds retries on top of the policies of one queue. */
+    private PolicyForm retryForm(String vhost, String queue) {
+        int priority = queries.get(PolicyOperations.EXPLAIN_QUEUE.at(vhost, queue)).policies().stream()
+                .filter(match -> match.applies() && match.kind().equals(PolicyReport.Setting.POLICY))
+                .mapToInt(PolicyReport.Match::priority)
+                .max()
+                .orElse(0);
+        return PolicyPreset.RETRY.applyTo(PolicyForm.forQueue(vhost, "retry-" + queue, queue, priority), false);
+    }
+
+    /** Applies a button, whose value is the name of a preset or a key. */
+    private PolicyForm add(String path, PolicyForm form, String button, Model model) {
+        PolicyPreset preset = PolicyPreset.named(button).orElse(null);
+        if (preset == null) {
+            return form.add(button);
+        }
+        if (preset == PolicyPreset.RETRY && !form.has(PolicyKey.DEAD_LETTER_EXCHANGE)) {
+            model.addAttribute("createsQueue", true);
+        }
+        boolean exists = queries.get(PolicyOperations.forPath(path).list.at()).stream()
+                .anyMatch(policy ->
+                        policy.vhost().equals(form.vhost()) && policy.name().equals(form.name()));
+        return preset.applyTo(form, exists);
     }
 
     @PostMapping("/" + PATH_PATTERN)
@@ -100,14 +133,19 @@ class PolicyPages {
             deleter.restore(target(path, form, fields.getOrDefault("restore", "")), fields, frame, flash);
             return "redirect:/" + path;
         }
+        model.addAttribute("createsQueue", fields.containsKey(DeadLetterQueueCreator.FIELD));
         if (fields.containsKey("add")) {
-            form = form.add(fields.getOrDefault("add", ""));
+            form = add(path, form, fields.getOrDefault("add", ""), model);
         } else if (fields.getOrDefault("remove", "").matches("[0-9]{1,9}")) {
             form = form.remove(Integer.parseInt(fields.getOrDefault("remove", "")));
         }
         String action = fields.getOrDefault("do", "");
         if (!action.equals("save") && !action.equals("confirm")) {
-            model.addAttribute("focus", form.nextField());
+            model.addAttribute(
+                    "focus",
+                    PolicyPreset.named(fields.getOrDefault("add", "")).isPresent()
+                            ? form.nextFieldAfterTask()
+                            : form.nextField());
             return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
         }
         String confirmation = action.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
@@ -150,6 +188,11 @@ class PolicyPages {
             model.addAttribute("isAskedAgain", !confirmation.isEmpty());
             return page(new EditorState(path, form, preview), frame, request, model);
         }
+        boolean createsQueue = request.getParameter(DeadLetterQueueCreator.FIELD) != null;
+        form = createsQueue ? deadLetterQueues.create(form) : form;
+        if (form.isFaulty()) {
+            return page(new EditorState(path, form, preview), frame, request, model);
+        }
         try {
             commands.apply(PolicyOperations.forPath(path)
                     .save
@@ -158,10 +201,12 @@ class PolicyPages {
         } catch (BrokerRefusedException e) {
             return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
         }
+        String target = createsQueue ? deadLetterQueues.describeResult(form) : "";
         String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
         flash.addFlashAttribute(
                 "done",
-                ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + shortfalls).strip());
+                ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + target + shortfalls)
+                        .strip());
         flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
         return "redirect:/" + path;
     }
@@ -183,15 +228,16 @@ class PolicyPages {
         model.addAttribute("pendingSync", PendingSync.of(frame.assessSafety(queueList.groups())));
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("form", editor.form());
-        model.addAttribute("isEditing", request.getMethod().equals("POST") || request.getParameter("edit") != null);
+        model.addAttribute(
+                "isEditing",
+                request.getMethod().equals("POST") || !editor.form().isUntouched());
         model.addAttribute(
                 "exists",
                 rows.stream()
                         .anyMatch(row -> row.name().equals(editor.form().name())
                                 && row.policy().vhost().equals(editor.form().vhost())));
         model.addAttribute("preview", editor.preview());
-        model.addAttribute("groups", PolicyHints.groups(isOperator));
-        model.addAttribute("keys", PolicyHints.keys(isOperator));
+        model.addAttribute("hints", new PolicyHints(isOperator));
         model.addAttribute("mayChange", frame.user().has(isOperator ? Tag.ADMINISTRATOR : Tag.POLICYMAKER));
         return VIEW;
     }

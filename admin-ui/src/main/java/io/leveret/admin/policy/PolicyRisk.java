@@ -11,7 +11,11 @@ record PolicyRisk(int count, String sentence, String buttonText) {
     /** Returns every type of risk, always in the same order. */
     static List<PolicyRisk> all(PolicyPreview preview) {
         return List.of(
-                of(preview.limited(), "queue", "may lose messages to a length limit or a TTL", "risk messages of"),
+                of(
+                        preview.limited(),
+                        "queue",
+                        "may lose messages to a length limit, a delivery limit or a TTL",
+                        "risk messages of"),
                 of(preview.expiring(), "queue", "would be deleted when unused, or sooner than now", "risk deleting"),
                 of(
                         preview.blocked(),

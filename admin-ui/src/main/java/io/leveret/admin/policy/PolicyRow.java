@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** A row of the policy list, with the numbers of queues that the policy matches and applies to. */
 public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String path) {
 
+    /** A higher priority alone would replace the other policy, and could end its mirroring. */
+    static final String TIE_ADVICE =
+            "To put this policy on top and keep the other’s keys, give it inherit = true and a higher priority.";
+
     public record Entry(String key, String value) {}
 
     public String name() {
@@ -64,7 +68,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
     private String describeTie(PolicyTie tie) {
         String description = "with " + tie.with() + " on " + Formats.count(tie.queues(), "queue") + "; " + tie.applies()
                 + " applies, its name sorts first";
-        return tie.applies().equals(policy.name()) ? description : description + ". Give one of them another priority.";
+        return tie.applies().equals(policy.name()) ? description : description + ". " + TIE_ADVICE;
     }
 
     private static Entry entry(Map.Entry<String, Object> entry) {

@@ -89,7 +89,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
                         "Ties with " + tie.with() + ": both have priority " + tie.priority() + " on "
                                 + Formats.count(tie.queues(), "queue") + ". " + tie.applies()
                                 + " would apply: its name sorts first."
-                                + (tie.applies().equals(name) ? "" : " Give it another priority."))));
+                                + (tie.applies().equals(name) ? "" : " " + PolicyRow.TIE_ADVICE))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
         shortfalls(preview).forEach(shortfall -> pills.add(Pill.of("warn", shortfall)));
         if (losses(preview).isEmpty() && shortfalls(preview).isEmpty()) {

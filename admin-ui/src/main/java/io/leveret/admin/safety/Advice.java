@@ -85,8 +85,7 @@ public final class Advice {
             case MAJORITY_IN_ZONE ->
                 nodeAdvice(cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
             case QUORUM_IN_ZONE -> nodeAdvice(cluster, "Synchronise or add mirrors in further zones.");
-            case NO_POLICY ->
-                "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
+            case NO_POLICY -> "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.";
             case NO_MIRROR -> "Ask for at least two replicas, on running nodes.";
             case ONE_NODE -> "Add nodes to host mirrors.";
             case TEMPORARY, MIRRORED -> "Nothing to do.";

@@ -144,13 +144,42 @@ class PolicyFormTest {
     }
 
     @Test
-    void everyButtonAddsValidKeys() {
-        PolicyHints.groups(false).get(0).hints().stream()
-                .filter(hint -> !hint.adds().endsWith("="))
-                .forEach(hint -> assertThat(
-                                form().add(hint.adds()).validate(false).faults())
-                        .as(hint.text())
-                        .isEmpty());
+    void everyPresetInheritsAndIsValidForClassicQueues() {
+        for (PolicyPreset preset : PolicyPreset.values()) {
+            PolicyForm form = preset.applyTo(form(row("max-length", "5")), false);
+
+            assertThat(form.validate(false).faults()).as(preset.title()).isEmpty();
+            assertThat(form.warnings()).isEmpty();
+            assertThat(form.value(PolicyKey.INHERIT)).contains("true");
+        }
+    }
+
+    @Test
+    void aPresetKeepsTheChoicesOfAnExistingPolicy() {
+        PolicyForm form = PolicyPreset.RETRY.applyTo(form(row("dead-letter-exchange", "a;b=c")), true);
+
+        assertThat(form.value(PolicyKey.DEAD_LETTER_EXCHANGE)).contains("a;b=c");
+        assertThat(form.nextFieldAfterTask()).isEqualTo("e-v1");
+        assertThat(form.has(PolicyKey.INHERIT)).isFalse();
+    }
+
+    @Test
+    void aDeliveryLimitAloneGetsAWarningUnlessItIsForQuorumQueues() {
+        PolicyForm form = form(row("ha-mode", "all"), row("delivery-limit", "5"));
+
+        assertThat(form.warnings()).singleElement().asString().contains("Add delayed-retry-type");
+        assertThat(form.add("delayed-retry-type=disabled").warnings()).isEmpty();
+        assertThat(form.withApplyTo("quorum_queues").warnings()).isEmpty();
+    }
+
+    @Test
+    void thePatternOfAQueueEscapesItsName() {
+        String queue = "a.b-c_(d|e)*[f]{1}\\E$^<g> #&/";
+        PolicyForm form = PolicyForm.forQueue("/", "p", queue, 0).add("ha-mode=all");
+
+        assertThat(form.validate(false).faults()).isEmpty();
+        assertThat(queue).matches(form.pattern());
+        assertThat(queue.replace('.', 'x')).doesNotContainPattern(form.pattern());
     }
 
     private static PolicyForm form(String[]... rows) {

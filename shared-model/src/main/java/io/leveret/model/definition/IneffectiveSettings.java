@@ -46,6 +46,19 @@ public final class IneffectiveSettings {
                 .toList();
     }
 
+    /** Returns a warning for each key that makes classic queues skip a policy whose {@code apply-to} covers them. */
+    public static List<String> checkClassicQueues(String applyTo, Collection<String> keys) {
+        if (ApplyTo.of(applyTo).filter(ApplyTo::coversClassicQueues).isEmpty()) {
+            return List.of();
+        }
+        return QueueType.CLASSIC.inapplicableKeysAmong(keys).stream()
+                .map(key -> "classic queues skip this whole policy, because it has " + key
+                        + (PolicyKey.of(key) == PolicyKey.DELIVERY_LIMIT
+                                ? ". Add delayed-retry-type, with the value disabled for a limit without delays."
+                                : ". Remove that key, or move it to a policy of its own."))
+                .toList();
+    }
+
     /** Returns a warning if this argument of a queue or exchange is known to have no effect. */
     public static Optional<String> checkArgument(String name) {
         return name.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)

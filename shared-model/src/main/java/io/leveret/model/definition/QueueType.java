@@ -1,5 +1,6 @@
 package io.leveret.model.definition;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,7 +126,11 @@ public enum QueueType {
 
     /** Returns the keys of a policy's definition that prevent it from matching queues of this type. */
     public List<String> inapplicableKeysOf(Map<String, ? extends @Nullable Object> definition) {
-        return filterInapplicable(definition.keySet(), name -> skipsPolicyWith(PolicyKey.of(name)), "");
+        return inapplicableKeysAmong(definition.keySet());
+    }
+
+    List<String> inapplicableKeysAmong(Collection<String> keys) {
+        return filterInapplicable(keys, name -> skipsPolicyWith(PolicyKey.of(name)), "");
     }
 
     /** Returns those of a queue's arguments that this type does not support. */
@@ -134,7 +139,8 @@ public enum QueueType {
     }
 
     /** A delivery limit applies to every type if it comes with a retry type. */
-    private static List<String> filterInapplicable(Set<String> names, Predicate<String> inapplicable, String prefix) {
+    private static List<String> filterInapplicable(
+            Collection<String> names, Predicate<String> inapplicable, String prefix) {
         return names.stream()
                 .filter(inapplicable)
                 .filter(name -> !name.equals(prefix + PolicyKey.DELIVERY_LIMIT)

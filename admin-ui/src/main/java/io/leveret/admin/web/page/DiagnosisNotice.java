@@ -17,6 +17,10 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
         return diagnosis.isCritical() ? "lost" : "risk";
     }
 
+    public boolean needsRetries() {
+        return DiagnosisKind.of(diagnosis.kind()) == DiagnosisKind.REDELIVERY_LOOP;
+    }
+
     /** Returns the next step, or an empty string for a kind that a later release has added. */
     public String advice() {
         DiagnosisKind kind = DiagnosisKind.of(diagnosis.kind());
@@ -24,7 +28,7 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
             return "";
         }
         return switch (kind) {
-            case REDELIVERY_LOOP -> "Look at the first messages. A delivery limit or delayed retries end such a loop.";
+            case REDELIVERY_LOOP -> "Look at the first messages. Retries with a dead-letter queue end such a loop.";
             case STUCK_CONSUMER -> "Check the client. Closing its connection requeues the messages that it holds.";
             case NO_CONSUMER -> "Start a consumer, or delete the queue if it is no longer needed.";
             case GROWING -> "Address the named cause, add consumers, or publish less.";

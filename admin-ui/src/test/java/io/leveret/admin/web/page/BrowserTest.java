@@ -78,7 +78,8 @@ class BrowserTest extends BrowserFixture {
         browser.get(url("/policies"));
         browser.findElement(By.partialLinkText("Edit")).click();
         awaitFocus("e-v1");
-        button("Max length").click();
+        unfold("Find a key");
+        button("max-length").click();
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=max-length]")));
         await().until(any -> browser.executeScript(
                 "return document.activeElement.parentElement.firstElementChild.value === 'max-length'"));
@@ -215,7 +216,12 @@ class BrowserTest extends BrowserFixture {
         unfold("Add / update a policy");
         browser.findElement(By.id("e-name")).sendKeys("bad");
         browser.findElement(By.id("e-pat")).sendKeys("^(orders");
-        button("HA mode").click();
+        unfold("Find a key");
+        browser.findElement(By.id("key-search")).sendKeys("LISTED replicas", Keys.ENTER);
+        assertThat(browser.findElement(By.id("key-list")).getText())
+                .contains("1 of ")
+                .doesNotContain("message-ttl");
+        button("ha-mode").click();
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=ha-mode]")));
         browser.findElement(By.id("e-v1")).sendKeys("most");
         button("Add policy").click();

@@ -16,7 +16,7 @@ final class PolicyPreviewFormatter {
             Map.entry("without_mirror", "Queues that would have no mirror, although their policy asks for one"),
             Map.entry("mirrors_dropped", "Mirrors that would be dropped"),
             Map.entry("less_safe", "Queues that would have fewer in-sync replicas"),
-            Map.entry("limited", "Queues that may lose messages to a length limit or a TTL"),
+            Map.entry("limited", "Queues that may lose messages to a length limit, a delivery limit or a TTL"),
             Map.entry("expiring", "Queues that would be deleted when unused, or sooner than now"),
             Map.entry("blocked", "Queues that would nack publishes"),
             Map.entry("weakened", "Queues that would confirm with fewer replicas, or promote one that is not in sync"),

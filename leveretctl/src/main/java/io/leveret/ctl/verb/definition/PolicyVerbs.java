@@ -110,6 +110,10 @@ public final class PolicyVerbs {
         response.requireFound(CtlException.noVhost(call.vhost()));
         printResult(call, response, preview);
         IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
+        IneffectiveSettings.checkClassicQueues(
+                        body.path("apply-to").asString(),
+                        body.path("definition").propertyNames())
+                .forEach(call::warn);
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
     }
 

@@ -99,7 +99,8 @@ final class ImportNotes {
     /** Names what a quorum queue has by default in RabbitMQ 4, but not in 3.13 or here. */
     private static void checkQuorumDefaults(ImportEntry entry, QueueDefinition queue, Map<String, Object> policy) {
         if (PolicyPrecedence.value(PolicyKey.DELIVERY_LIMIT.key(), queue.arguments(), policy) == null) {
-            entry.addDifference("it loses RabbitMQ 4's default delivery limit. Add delivery-limit 20 to its policy");
+            entry.addDifference("it loses RabbitMQ 4's default delivery limit. Add a policy for quorum_queues"
+                    + " with inherit, delivery-limit 20 and a dead-letter exchange");
         }
         entry.addDifference("it ignores message priorities, unlike in RabbitMQ 4."
                 + " For priorities, use a classic queue with x-max-priority");

@@ -28,11 +28,14 @@ record PolicyImpact(
 
     /** Whether the new policy lowers a TTL or limit so that a queue of the given size may lose messages. */
     boolean mayDropMessages(long messages, long bytes) {
+        if (deliveryLimit(newSettings) < deliveryLimit(oldSettings) && !newSettings.isAtLeastOnce()) {
+            return true; // also for an empty queue, because any later message may fail
+        }
         return messages > 0
                 && DISCARDING_LIMITS.stream().anyMatch(key -> switch (key) {
                     case MAX_LENGTH -> isLoweredBelow(key, messages);
                     case MAX_LENGTH_BYTES -> isLoweredBelow(key, bytes);
-                    case DELIVERY_LIMIT -> deliveryLimit(newSettings) < deliveryLimit(oldSettings);
+                    case DELIVERY_LIMIT -> false;
                     default -> isLoweredBelow(key, QueueSettings.UNLIMITED);
                 });
     }

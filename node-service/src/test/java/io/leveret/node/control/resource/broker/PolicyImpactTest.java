@@ -14,11 +14,15 @@ class PolicyImpactTest {
             Map.of("delayed-retry-type", "all", "delayed-retry-min", 100, "delivery-limit", 3);
 
     private static boolean mayDropMessages(Map<String, Object> oldPolicy, Map<String, Object> newPolicy) {
+        return impact(oldPolicy, newPolicy).mayDropMessages(10, 1000);
+    }
+
+    private static PolicyImpact impact(Map<String, Object> oldPolicy, Map<String, Object> newPolicy) {
         QueueDefinition queue =
                 new QueueDefinition(new QueueName(new VhostName("/"), "q"), true, false, false, Map.of());
         EffectivePolicy before = new EffectivePolicy("p", null, oldPolicy, null, Map.of());
         EffectivePolicy after = new EffectivePolicy("p", null, newPolicy, null, Map.of());
-        return PolicyImpact.of(queue, before, after).mayDropMessages(10, 1000);
+        return PolicyImpact.of(queue, before, after);
     }
 
     @Test
@@ -32,6 +36,7 @@ class PolicyImpactTest {
     @Test
     void aFirstDeliveryLimitMayDropMessages() {
         assertThat(mayDropMessages(Map.of(), LIMITED_RETRY)).isTrue();
+        assertThat(impact(Map.of(), LIMITED_RETRY).mayDropMessages(0, 0)).isTrue();
     }
 
     @Test
