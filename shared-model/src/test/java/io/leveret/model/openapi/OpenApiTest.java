@@ -33,7 +33,8 @@ class OpenApiTest {
 
     @Test
     void referenceIsCurrent() throws IOException {
-        assertCurrent("docs/reference/http-operations.md", OperationReference.generate());
+        String page = "docs/reference/http-operations.md";
+        assertCurrent(page, OperationReference.generate(GeneratedFiles.read(Path.of("..", page))));
     }
 
     @Test
