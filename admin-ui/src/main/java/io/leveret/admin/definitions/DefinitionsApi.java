@@ -8,11 +8,16 @@ import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SelectorGuard;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Query;
+import io.leveret.model.json.StableJson;
+import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -40,9 +45,39 @@ class DefinitionsApi {
             @PathVariable(required = false) @Nullable String vhost,
             @RequestParam(required = false) @Nullable String download,
             HttpServletRequest request) {
-        DefinitionsView definitions = queries.get(
-                vhost == null ? DefinitionOperations.EXPORT.at() : DefinitionOperations.EXPORT_VHOST.at(vhost));
-        return fileResponse(ListQuery.selectColumns(request, definitions), download);
+        boolean isStable = isEnabled(request, "stable");
+        Call<DefinitionsView> call =
+                vhost == null ? DefinitionOperations.EXPORT.at() : DefinitionOperations.EXPORT_VHOST.at(vhost);
+        return fileResponse(
+                ListQuery.selectColumns(request, queries.get(call.withFlag("stable", isStable))), download, isStable);
+    }
+
+    @PostMapping({"/definitions-plan", "/definitions-plan/{vhost}"})
+    DefinitionsPlan plan(
+            @PathVariable(required = false) @Nullable String vhost,
+            @RequestParam(defaultValue = "") String prune,
+            @RequestBody(required = false) byte @Nullable [] body) {
+        return toPlanRequest(body, vhost, prune).plan(queries);
+    }
+
+    @PostMapping({"/definitions-apply", "/definitions-apply/{vhost}"})
+    DefinitionsPlan apply(
+            @PathVariable(required = false) @Nullable String vhost,
+            @RequestParam(defaultValue = "") String prune,
+            @RequestParam(defaultValue = "") String plan,
+            @RequestBody(required = false) byte @Nullable [] body,
+            HttpServletRequest request) {
+        PlanRequest file = toPlanRequest(body, vhost, prune);
+        SelectorGuard.checkBody(request, file.parse());
+        return file.apply(commands, plan);
+    }
+
+    private static PlanRequest toPlanRequest(byte @Nullable [] body, @Nullable String vhost, String prune) {
+        if (body == null) {
+            throw ApiException.badRequest(
+                    "send the definitions as the body, as with curl --data-binary @definitions.json");
+        }
+        return new PlanRequest(body, vhost == null ? "" : vhost, prune);
     }
 
     @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
@@ -84,11 +119,15 @@ class DefinitionsApi {
         return value != null && !value.equals("false");
     }
 
-    private static ResponseEntity<Object> fileResponse(Object definitions, @Nullable String download) {
+    static ResponseEntity<Object> fileResponse(Object definitions, @Nullable String download, boolean isStable) {
         ResponseEntity.BodyBuilder response = ResponseEntity.ok();
         if (download != null) {
             String name = download.replaceAll("[^A-Za-z0-9._-]", "_");
             response.header("Content-Disposition", "attachment; filename=" + name);
+        }
+        if (isStable) {
+            String text = StableJson.format(Json.parseObject(Json.serialize(definitions)), Json::serialize);
+            return response.contentType(MediaType.APPLICATION_JSON).body(text.getBytes(StandardCharsets.UTF_8));
         }
         return response.body(definitions);
     }

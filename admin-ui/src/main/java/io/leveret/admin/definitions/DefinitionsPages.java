@@ -13,11 +13,15 @@ import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
+import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportReport;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -37,6 +41,11 @@ class DefinitionsPages {
     private final BrokerCommands commands;
     private final BackgroundImports imports;
 
+    /** The last plan that was shown. Only one is kept, because its file may be large. */
+    private final AtomicReference<@Nullable PendingPlan> pendingPlan = new AtomicReference<>();
+
+    private record PendingPlan(String user, String id, PlanRequest request) {}
+
     DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports imports) {
         this.imports = imports;
         this.queries = queries;
@@ -55,19 +64,20 @@ class DefinitionsPages {
         model.addAttribute("awaited", hasPendingImport);
         model.addAttribute("imports", DefinitionsUpload.importsInProgress(queries));
         model.addAttribute("vhosts", frame.vhosts());
+        model.addAttribute("kinds", DefinitionsPlan.PRUNABLE_KINDS);
         return "definitions/page";
     }
 
     @GetMapping(path = "/definitions/export", produces = "application/json")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> export(
-            @RequestParam(defaultValue = "") String of, @ModelAttribute("frame") PageFrame frame) {
+            @RequestParam(defaultValue = "") String of,
+            @RequestParam(defaultValue = "false") boolean stable,
+            @ModelAttribute("frame") PageFrame frame) {
         Call<DefinitionsView> call =
                 of.isEmpty() ? DefinitionOperations.EXPORT.at() : DefinitionOperations.EXPORT_VHOST.at(of);
-        String name = (frame.clusterName() + (of.isEmpty() ? "" : "-" + of)).replaceAll("[^A-Za-z0-9._-]", "_");
-        return ResponseEntity.ok()
-                .header("Content-Disposition", "attachment; filename=" + name + ".json")
-                .body(queries.get(call));
+        String name = frame.clusterName() + (of.isEmpty() ? "" : "-" + of) + ".json";
+        return DefinitionsApi.fileResponse(queries.get(call.withFlag("stable", stable)), name, stable);
     }
 
     @PostMapping("/definitions")
@@ -82,7 +92,53 @@ class DefinitionsPages {
             throws IOException {
         byte[] bytes = file.getBytes();
         String name = String.valueOf(file.getOriginalFilename());
-        if (!imports.start(user.identity(), () -> runImport(name, bytes, into, isDryRun))) {
+        return start(user, flash, () -> runImport(name, bytes, into, isDryRun));
+    }
+
+    @PostMapping("/definitions/plan")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String plan(
+            @RequestParam MultipartFile file,
+            @RequestParam(defaultValue = "") String into,
+            @RequestParam(defaultValue = "") String prune,
+            SignedInUser user,
+            RedirectAttributes flash)
+            throws IOException {
+        PlanRequest request = new PlanRequest(file.getBytes(), into, prune);
+        return start(
+                user,
+                flash,
+                () -> toOutcome(() -> {
+                    DefinitionsPlan plan = request.plan(queries);
+                    pendingPlan.set(new PendingPlan(user.identity(), plan.id(), request));
+                    return plan;
+                }));
+    }
+
+    @PostMapping("/definitions/apply")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String apply(@RequestParam(defaultValue = "") String plan, SignedInUser user, RedirectAttributes flash) {
+        PendingPlan pending = pendingPlan.get();
+        if (pending == null
+                || !pending.user.equals(user.identity())
+                || !pending.id.equals(plan)
+                || !pendingPlan.compareAndSet(pending, null)) {
+            flash.addFlashAttribute("refused", "This plan is no longer available. Upload the file again.");
+            return "redirect:/definitions";
+        }
+        return start(user, flash, () -> toOutcome(() -> pending.request.apply(commands, plan)));
+    }
+
+    private static Map<String, Object> toOutcome(Supplier<DefinitionsPlan> request) {
+        try {
+            return Map.of("plan", request.get());
+        } catch (ApiException | BrokerRefusedException e) {
+            return Map.of("planError", String.valueOf(e.getMessage()).lines().toList());
+        }
+    }
+
+    private String start(SignedInUser user, RedirectAttributes flash, Supplier<Map<String, Object>> task) {
+        if (!imports.start(user.identity(), task)) {
             flash.addFlashAttribute(
                     "refused", "Another import is in progress. Upload the file again when it has finished.");
         }

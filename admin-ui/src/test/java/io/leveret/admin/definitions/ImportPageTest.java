@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
+import io.leveret.model.control.SettingsChange;
+import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.ImportedObject;
@@ -78,5 +80,28 @@ class ImportPageTest extends AdminTest {
         }
         assertThat(outcome()).contains("Imported a.json");
         assertThat(outcome()).doesNotContain("Imported a.json");
+    }
+
+    @Test
+    void appliesShownPlanOnce() throws Exception {
+        List<DefinitionsPlan.PlannedChange> changes = List.of(new DefinitionsPlan.PlannedChange(
+                "remove", "policy", "/", "p", List.of(new DefinitionsPlan.FieldChange("priority", "7", null))));
+        List<SettingsChange> effects =
+                List.of(new SettingsChange("/", "queue", "lost", 1, List.of("q"), List.of(), true, "q loses ha-mode"));
+        NODE.on(
+                "POST /definitions-plan?prune=policies",
+                request ->
+                        FakeNode.json(200, new DefinitionsPlan("1d", false, changes, effects, List.of(), List.of())));
+        NODE.on(
+                "POST /definitions-apply?prune=policies&plan=1d",
+                request -> FakeNode.json(200, new DefinitionsPlan("1d", true, changes, effects, List.of(), List.of())));
+        browser.upload(PAGE + "/plan?prune=policies", "{'policies': []}");
+        assertThat(outcome()).contains("q loses ha-mode", "1 to remove", "- priority: 7", "Apply this plan");
+        browser.post(PAGE + "/apply", "plan=other");
+        assertThat(outcome()).contains("no longer available");
+        browser.post(PAGE + "/apply", "plan=1d");
+        assertThat(outcome()).contains("1 removed").doesNotContain("Apply this plan");
+        browser.post(PAGE + "/apply", "plan=1d");
+        assertThat(outcome()).contains("no longer available");
     }
 }

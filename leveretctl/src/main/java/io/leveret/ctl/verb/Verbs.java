@@ -19,6 +19,7 @@ import io.leveret.ctl.verb.cluster.UpgradeVerbs;
 import io.leveret.ctl.verb.definition.BackupVerbs;
 import io.leveret.ctl.verb.definition.DefinitionVerbs;
 import io.leveret.ctl.verb.definition.ParameterVerbs;
+import io.leveret.ctl.verb.definition.PlanVerbs;
 import io.leveret.ctl.verb.definition.PolicySearchVerbs;
 import io.leveret.ctl.verb.definition.PolicyVerbs;
 import io.leveret.ctl.verb.definition.VhostVerbs;
@@ -57,6 +58,7 @@ public final class Verbs {
                     BrowseVerbs.all(),
                     ConnectionVerbs.all(),
                     DefinitionVerbs.all(),
+                    PlanVerbs.all(),
                     DiagnosisVerbs.all(),
                     EvalVerbs.all(),
                     FeatureVerbs.all(),

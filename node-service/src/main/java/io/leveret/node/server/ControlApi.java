@@ -194,7 +194,7 @@ final class ControlApi {
         new StandbyChecksResource(resources, pairManager).addTo(routes);
         new FederationResource(resources, bridges).addTo(routes);
         new BridgeResource(resources, bridges).addTo(routes);
-        new DefinitionsResource(resources, version, localDefinitions).addTo(routes);
+        new DefinitionsResource(resources, version, localDefinitions, queues, this::timeline).addTo(routes);
         new MigrationResource(resources, clock, bridges, authenticator, localDefinitions).addTo(routes);
         return routes;
     }

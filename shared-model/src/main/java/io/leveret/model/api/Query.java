@@ -1,5 +1,6 @@
 package io.leveret.model.api;
 
+import io.leveret.model.view.DefinitionsPlan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -96,7 +97,15 @@ public enum Query {
     LIMIT(integer("limit", "The maximum number of queues to list, up to 100000. Default: 100.")),
     MEMORY(flag("memory", "Adds the memory use by category.")),
     NODE(text("node", "The node to check. Default: the admin's own node, if it has one.")),
+    PLAN(text("plan", "The id of the plan for the same file and options. Required unless nothing would change.")),
+    PRUNE(text(
+            "prune",
+            "Removes objects of these comma-separated kinds that the file lacks, in the vhosts that it names: "
+                    + String.join(", ", DefinitionsPlan.PRUNABLE_KINDS) + ".")),
     REPORT(flag("report", "Responds with 200 and the result for each object.")),
+    STABLE(flag(
+            "stable",
+            "Sorts and indents the file for version control, and omits the version and clients' temporary objects.")),
     TRUNCATE(integer(
             "truncate",
             "The bytes to return of each body. Default: 4096 in a list, and otherwise the maximum of 1048576."));

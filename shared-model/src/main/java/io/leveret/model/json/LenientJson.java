@@ -54,6 +54,11 @@ public final class LenientJson {
     private int valueCount;
     private int pos;
 
+    /** The start positions of the top-level members and their elements, in text order. Null unless requested. */
+    private @Nullable Map<Integer, String> places;
+
+    private String section = "";
+
     private LenientJson(String text, int maxValues, @Nullable UnaryOperator<Object> compactor) {
         this.maxValues = maxValues;
         this.compactor = compactor;
@@ -96,6 +101,25 @@ public final class LenientJson {
         return new LenientJson(text, Integer.MAX_VALUE, null).parseDocument();
     }
 
+    /** Returns the line of each member of the top-level object, and of its elements, by a path such as {@code a[0]}. */
+    static Map<String, Integer> lines(byte[] bytes) throws NotJsonException {
+        String text = new String(TextFile.toUtf8(bytes), StandardCharsets.UTF_8);
+        LenientJson json = new LenientJson(text, Integer.MAX_VALUE, element -> "");
+        Map<Integer, String> starts = new LinkedHashMap<>();
+        json.places = starts;
+        json.parseDocument();
+        Map<String, Integer> lines = new HashMap<>();
+        int line = 1;
+        int index = 0;
+        for (Map.Entry<Integer, String> start : starts.entrySet()) {
+            for (; index < start.getKey(); index++) {
+                line += text.charAt(index) == '\n' ? 1 : 0;
+            }
+            lines.put(start.getValue(), line);
+        }
+        return lines;
+    }
+
     private @Nullable Object parseDocument() throws NotJsonException {
         Object value = parseValue(0);
         if (peekToken() != END) {
@@ -133,6 +157,10 @@ public final class LenientJson {
                 throw unexpected("':'");
             }
             pos++;
+            if (places != null && depth == 1) {
+                section = name;
+                places.put(pos, name);
+            }
             members.put(name, parseValue(depth));
             skipSeparator('}');
         }
@@ -144,6 +172,9 @@ public final class LenientJson {
         List<@Nullable Object> elements = new ArrayList<>();
         pos++;
         while (peekToken() != ']') {
+            if (places != null && depth == 2) {
+                places.put(pos, section + "[" + elements.size() + "]");
+            }
             int countBefore = valueCount;
             Object element = parseValue(depth);
             if (compactor != null && element != null && depth == 2) {

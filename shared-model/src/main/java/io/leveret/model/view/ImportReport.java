@@ -1,12 +1,15 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.view.ImportedObject.Result;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a definitions import or of its dry run.
@@ -15,14 +18,26 @@ import java.util.stream.Collectors;
  * @param counts the number of objects for each result that occurs
  * @param objects the objects, with the most severe result first. For a large file, only those with notes
  * @param omitted the number of objects that are counted but not listed
+ * @param effects how the effective settings of existing queues and exchanges change
  */
 public record ImportReport(
         @JsonProperty("imported") boolean isImported,
         Map<String, Integer> counts,
         List<ImportedObject> objects,
-        int omitted) {
+        int omitted,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<SettingsChange> effects) {
     /** Maximum number of objects listed per result type, so that one type cannot crowd out the others. */
     private static final int MAX_LISTED = 1_000;
+
+    public ImportReport(boolean isImported, Map<String, Integer> counts, List<ImportedObject> objects, int omitted) {
+        this(isImported, counts, objects, omitted, null);
+    }
+
+    public ImportReport withEffects(List<SettingsChange> changes) {
+        return new ImportReport(isImported, counts, objects, omitted, changes);
+    }
 
     /** Builds the report from the results of all objects in a file. */
     public static ImportReport of(boolean isImported, List<ImportedObject> all) {

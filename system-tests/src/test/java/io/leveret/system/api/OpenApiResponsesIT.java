@@ -239,6 +239,10 @@ class OpenApiResponsesIT {
         call(ClusterOperations.ENABLE_FEATURE.at("delayed_retry"));
         call(at(NodeOperations.WHAT_IF).with("lose", cluster.nodeName(3)));
         send(at(DefinitionOperations.IMPORT).withBody("{'queues':[{'name':'orders','vhost':'missing'}]}"));
+        call(DefinitionOperations.PLAN);
+        call(at(DefinitionOperations.PLAN_VHOST).with("prune", "policies").withBody("{'policies':[]}"));
+        call(at(DefinitionOperations.APPLY).withBody("{}"));
+        call(at(DefinitionOperations.APPLY_VHOST).withBody("{}"));
         send(HealthOperations.PORT.at("1"));
         send(HealthOperations.PROTOCOL.at("amqp,stomp"));
     }

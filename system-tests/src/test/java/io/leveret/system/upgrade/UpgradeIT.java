@@ -45,6 +45,7 @@ class UpgradeIT {
             "binary_routing_keys",
             "delivery_count_mode",
             "pending_dead_letters",
+            "policy_batches",
             "policy_inheritance",
             "transactional_retry");
     private static final List<String> FLAGS_AFTER_1_1 = concat(

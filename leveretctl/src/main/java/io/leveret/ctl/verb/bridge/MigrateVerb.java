@@ -10,13 +10,16 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
+import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.MigrationOperations;
 import io.leveret.model.api.Operation.Call;
+import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 import io.leveret.model.view.MigrationView.MovingQueue;
 import io.leveret.model.view.MigrationView.RemainingClient;
+import io.leveret.model.view.RabbitMqCompatibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -257,6 +260,13 @@ public final class MigrateVerb {
 
     private static void reverse(Invocation call) {
         send(call, MigrationOperations.REVERSE.at());
+        Response export = call.request(DefinitionOperations.EXPORT.at());
+        if (export.isOk()) {
+            RabbitMqCompatibility.check(ControlClient.JSON.treeToValue(export.body(), DefinitionsView.class))
+                    .forEach(call::warn);
+        } else {
+            call.warn("cannot check which settings RabbitMQ lacks: " + export.reason());
+        }
         call.printInfo(
                 "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                         + " then 'migrate drain'.");

@@ -12,15 +12,20 @@ import io.leveret.model.Causes;
 import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.PeerOperations;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
+import io.leveret.model.json.StableJson;
+import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
+import io.leveret.model.view.RabbitMqCompatibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -44,7 +49,14 @@ public final class DefinitionVerbs {
         return List.of(
                 Verb.of("export_definitions", Group.DEFINITIONS, "Exports definitions in JSON", DefinitionVerbs::export)
                         .withArguments("<file_path | \"-\">")
-                        .withOptions(Option.withValue("--format", "<format>", "Only json is supported")),
+                        .withOptions(
+                                Option.withValue("--format", "<format>", "Only json is supported"),
+                                Option.flag(
+                                        "--stable",
+                                        "Writes sorted, indented JSON for git, without clients' temporary queues"),
+                                Option.flag(
+                                        "--for-rabbitmq",
+                                        "Warns of the settings that RabbitMQ 3.13 refuses or ignores")),
                 Verb.of(
                                 "import_definitions",
                                 Group.DEFINITIONS,
@@ -67,14 +79,23 @@ public final class DefinitionVerbs {
         if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
             throw UsageException.badArgument("only the format json is written");
         }
-        JsonNode definitions = call.send(DefinitionOperations.EXPORT.at());
+        JsonNode definitions = call.send(DefinitionOperations.EXPORT.at().withFlag("stable", call.has("stable")));
+        if (call.has("for-rabbitmq")) {
+            RabbitMqCompatibility.check(ControlClient.JSON.treeToValue(definitions, DefinitionsView.class))
+                    .forEach(call::warn);
+        }
+        String text = call.has("stable")
+                ? StableJson.format(
+                        ControlClient.JSON.treeToValue(definitions, Object.class),
+                        ControlClient.JSON::writeValueAsString)
+                : definitions.toString();
         if (toStdout) {
-            call.print(definitions.toString());
+            text.lines().forEach(call::print);
             return;
         }
         call.printInfo("Exporting definitions in JSON to a file at \"" + call.arg(0) + "\" ...");
         try {
-            Files.writeString(Path.of(call.arg(0)), definitions.toString());
+            Files.writeString(Path.of(call.arg(0)), text);
         } catch (IOException e) {
             throw CtlException.error(CtlException.SOFTWARE, "cannot write " + call.arg(0) + ": " + Causes.describe(e));
         }
@@ -90,7 +111,7 @@ public final class DefinitionVerbs {
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + call.arg(0) + "\" ...");
         Call<?> request = DefinitionOperations.IMPORT.at().with(call.has("dry-run") ? "dry-run" : "report", "true");
-        Response response = sendWithProgress(call, request.withBody(read(call, fromStdin)));
+        Response response = sendWithProgress(call, request.withBody(parse(read(fromStdin ? "-" : call.arg(0)))));
         if (!response.isOk()) {
             Matcher vhost = NO_VHOST.matcher(response.reason());
             if (response.reason().lines().count() == 1 && vhost.find()) {
@@ -105,7 +126,7 @@ public final class DefinitionVerbs {
         }
     }
 
-    private static Response sendWithProgress(Invocation call, Call<?> request) {
+    static Response sendWithProgress(Invocation call, Call<?> request) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
         // If a progress request fails, progress reporting stops, but the import continues.
@@ -132,6 +153,7 @@ public final class DefinitionVerbs {
     private static void printReport(Invocation call, ImportReport report) {
         if (call.has("dry-run") || call.has("report")) {
             report.objects().forEach(object -> call.print(object.line()));
+            printEffects(call, Objects.requireNonNullElse(report.effects(), List.of()));
             call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
                     + report.summary() + ".");
         } else {
@@ -142,15 +164,30 @@ public final class DefinitionVerbs {
         }
     }
 
-    private static Map<?, ?> read(Invocation call, boolean fromStdin) {
+    static void printEffects(Invocation call, List<SettingsChange> effects) {
+        for (SettingsChange effect : effects) {
+            call.print((effect.isRisky() ? "Risk" : "Effect") + " in vhost '" + effect.vhost() + "': "
+                    + effect.sentence() + ".");
+        }
+    }
+
+    /** Reads a file, or standard input for "-". */
+    static byte[] read(String path) {
+        try {
+            return path.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(path));
+        } catch (IOException e) {
+            throw CtlException.error(CtlException.DATA_ERROR, Causes.cannotRead(path, e));
+        }
+    }
+
+    static Map<?, ?> parse(byte[] file) {
         String error;
         try {
-            byte[] file = fromStdin ? System.in.readAllBytes() : Files.readAllBytes(Path.of(call.arg(0)));
             if (LenientJson.read(file) instanceof Map<?, ?> definitions) {
                 return definitions;
             }
             error = "expected an object in braces";
-        } catch (IOException | NotJsonException e) {
+        } catch (NotJsonException e) {
             error = String.valueOf(e.getMessage());
         }
         throw CtlException.error(

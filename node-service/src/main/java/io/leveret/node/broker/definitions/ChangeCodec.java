@@ -58,7 +58,7 @@ public final class ChangeCodec {
         registerSettingChanges();
         registerTopologyChanges();
         registerPauseChanges();
-        registerConditionalDeletions();
+        registerConditionalChanges();
     }
 
     private ChangeCodec() {}
@@ -312,7 +312,7 @@ public final class ChangeCodec {
                         in.getList(item -> new ExchangeName(readVhostName(item), item.getText()))));
     }
 
-    private static void registerConditionalDeletions() {
+    private static void registerConditionalChanges() {
         register(
                 50,
                 DefinitionChange.DeleteQueueIfOwner.class,
@@ -327,6 +327,11 @@ public final class ChangeCodec {
                 DefinitionChange.DeleteParameterIfEqual.class,
                 (out, change) -> DefinitionCodec.write(out, change.expected()),
                 in -> new DefinitionChange.DeleteParameterIfEqual(DefinitionCodec.readParameter(in)));
+        register(
+                52,
+                DefinitionChange.ReplacePolicies.class,
+                (out, change) -> out.putList(change.replacements(), (writer, replacement) -> replacement.write(writer)),
+                in -> new DefinitionChange.ReplacePolicies(in.getList(PolicyReplacement::read)));
     }
 
     private static void registerPauseChanges() {

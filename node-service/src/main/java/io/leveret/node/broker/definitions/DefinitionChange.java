@@ -13,6 +13,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +136,32 @@ public sealed interface DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
             return SettingRules.deleteOperatorPolicy(edit, vhost, name);
+        }
+    }
+
+    /** Changes several policies atomically. Refused if one has neither its old nor its new value. Idempotent. */
+    record ReplacePolicies(List<PolicyReplacement> replacements) implements DefinitionChange {
+        /** Returns the equivalent unconditional changes, with the deletions first. */
+        public List<DefinitionChange> steps() {
+            return replacements.stream()
+                    .sorted(Comparator.comparing(replacement -> replacement.after() != null))
+                    .map(ReplacePolicies::toChange)
+                    .toList();
+        }
+
+        private static DefinitionChange toChange(PolicyReplacement replacement) {
+            PolicyDefinition policy = replacement.policy();
+            if (replacement.after() != null) {
+                return replacement.isOperator() ? new PutOperatorPolicy(policy) : new PutPolicy(policy);
+            }
+            return replacement.isOperator()
+                    ? new DeleteOperatorPolicy(policy.vhost(), policy.name())
+                    : new DeletePolicy(policy.vhost(), policy.name());
+        }
+
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return SettingRules.replacePolicies(edit, this);
         }
     }
 

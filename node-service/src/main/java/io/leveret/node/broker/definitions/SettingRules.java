@@ -61,6 +61,24 @@ final class SettingRules {
         return Outcome.DELETED;
     }
 
+    static Outcome replacePolicies(ImageEdit edit, DefinitionChange.ReplacePolicies change) {
+        DefinitionsImage image = edit.image();
+        for (PolicyReplacement replacement : change.replacements()) {
+            PolicyDefinition policy = replacement.policy();
+            if (image.vhost(policy.vhost()) == null) {
+                return AccessRules.vhostNotFound(policy.vhost());
+            }
+            if (!replacement.isAppliedIn(image)
+                    && !Objects.equals(replacement.before(), replacement.currentIn(image))) {
+                return Outcome.refused(
+                        RefusalKind.PRECONDITION_FAILED,
+                        "policy '" + policy.name() + "' in vhost '" + policy.vhost() + "' has changed meanwhile");
+            }
+        }
+        change.steps().forEach(step -> step.perform(edit));
+        return edit.policiesChanged.isEmpty() ? Outcome.UNCHANGED : Outcome.UPDATED;
+    }
+
     static Outcome putParameter(ImageEdit edit, ParameterDefinition parameter) {
         ParameterKey key = new ParameterKey(parameter.component(), parameter.name());
         ParameterDefinition current =

@@ -122,6 +122,16 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     private @Nullable String checkSettingLimits(DefinitionChange change, DefinitionsImage image) {
+        if (change instanceof DefinitionChange.ReplacePolicies batch) {
+            DefinitionsImage next = image;
+            for (DefinitionChange step : batch.steps()) {
+                String violation = checkSettingLimits(step, next);
+                if (violation != null) {
+                    return violation;
+                }
+                next = step.applyTo(next).image();
+            }
+        }
         if (change instanceof DefinitionChange.PutPolicy put) {
             Collection<PolicyDefinition> existing =
                     image.policies(put.policy().vhost()).values();

@@ -83,6 +83,8 @@ public enum Feature {
     MESSAGE_AGE("Record when queues accept their messages"),
     /** An older node cannot decode conditional deletions, and always deletes a delay queue with its exchange. */
     ATOMIC_DELETION("Check the conditions of a deletion where it takes effect"),
+    /** An older node cannot decode a change of several policies. */
+    POLICY_BATCHES("Change the policies of a vhost in one step"),
     /** An older node replaces the invalid bytes when it decodes a message. */
     BINARY_ROUTING_KEYS("Accept messages whose routing key is not UTF-8"),
     /** An older node applies only the top policy, and so would drop the mirrors that a queue inherits. */

@@ -51,6 +51,7 @@ sealed interface LeaderQuery<T> {
                 new Delete(new DeletionRequest(
                         in.get() != 0,
                         in.get() != 0,
+                        in.get() != 0,
                         StandardCharsets.UTF_8.decode(in).toString()));
             default -> throw new IllegalArgumentException("query " + typeCode);
         };
@@ -127,10 +128,11 @@ sealed interface LeaderQuery<T> {
         public ByteBuffer encodeRequest(long incarnation, long epoch) {
             ByteBuffer head = LeaderQuery.super.encodeRequest(incarnation, epoch);
             byte[] author = request.author().getBytes(StandardCharsets.UTF_8);
-            return ByteBuffer.allocate(head.remaining() + 2 + author.length)
+            return ByteBuffer.allocate(head.remaining() + 3 + author.length)
                     .put(head)
                     .put((byte) (request.ifUnused() ? 1 : 0))
                     .put((byte) (request.ifEmpty() ? 1 : 0))
+                    .put((byte) (request.ifSettled() ? 1 : 0))
                     .put(author)
                     .flip();
         }

@@ -40,16 +40,17 @@ public final class DefinitionsExport {
 
     /** Serialises all definitions in the format that import_definitions reads. */
     public static byte[] toJson(DefinitionsImage image, String version) {
-        return Json.toBytes(exportAll(image, version));
+        return Json.toBytes(exportAll(image, version, false));
     }
 
-    static DefinitionsView exportAll(DefinitionsImage image, String version) {
+    /** @param isStable whether to omit what changes without an operator: the version and {@link RuntimeObjects} */
+    static DefinitionsView exportAll(DefinitionsImage image, String version, boolean isStable) {
         Collection<VhostName> vhosts = image.vhosts().keySet();
         return new DefinitionsView(
                 RabbitMq.VERSION,
                 RabbitMq.VERSION,
                 OverviewResource.PRODUCT,
-                version,
+                isStable ? null : version,
                 image.users().values().stream()
                         .map(user -> UserResource.view(user, image))
                         .toList(),
@@ -61,12 +62,12 @@ public final class DefinitionsExport {
                 parameters(image, vhosts),
                 ParameterResource.globals(image),
                 policies(image, vhosts),
-                queues(image, vhosts, true),
-                exchanges(image, vhosts, true),
-                bindings(image, vhosts, true));
+                queues(image, vhosts, true, isStable),
+                exchanges(image, vhosts, true, isStable),
+                bindings(image, vhosts, true, isStable));
     }
 
-    static DefinitionsView exportVhost(DefinitionsImage image, VhostName vhost) {
+    static DefinitionsView exportVhost(DefinitionsImage image, VhostName vhost, boolean isStable) {
         List<VhostName> vhosts = List.of(vhost);
         return new DefinitionsView(
                 RabbitMq.VERSION,
@@ -80,9 +81,9 @@ public final class DefinitionsExport {
                 parameters(image, vhosts),
                 /* globalParameters= */ null,
                 policies(image, vhosts),
-                queues(image, vhosts, false),
-                exchanges(image, vhosts, false),
-                bindings(image, vhosts, false));
+                queues(image, vhosts, false, isStable),
+                exchanges(image, vhosts, false, isStable),
+                bindings(image, vhosts, false, isStable));
     }
 
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
@@ -127,10 +128,11 @@ public final class DefinitionsExport {
         return withVhost ? vhost.value() : null;
     }
 
-    private static List<ExportedQueue> queues(DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
+    private static List<ExportedQueue> queues(
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost, boolean isStable) {
         return vhosts.stream()
                 .flatMap(vhost -> image.queues(vhost).values().stream())
-                .filter(queue -> !queue.isExclusive())
+                .filter(queue -> !queue.isExclusive() && !(isStable && RuntimeObjects.includes(queue)))
                 .map(queue -> new ExportedQueue(
                         queue.name().value(),
                         vhostOrNull(queue.name().vhost(), withVhost),
@@ -155,16 +157,16 @@ public final class DefinitionsExport {
         return arguments;
     }
 
-    private static boolean isExported(ExchangeDefinition exchange) {
+    static boolean isExported(ExchangeDefinition exchange) {
         String name = exchange.name().value();
         return !name.isEmpty() && !name.startsWith("amq.");
     }
 
     private static List<ExportedExchange> exchanges(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost, boolean isStable) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
-                .filter(DefinitionsExport::isExported)
+                .filter(exchange -> isExported(exchange) && !(isStable && RuntimeObjects.includes(exchange)))
                 .map(exchange -> new ExportedExchange(
                         exchange.name().value(),
                         vhostOrNull(exchange.name().vhost(), withVhost),
@@ -177,11 +179,12 @@ public final class DefinitionsExport {
     }
 
     private static List<ExportedBinding> bindings(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost, boolean isStable) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .flatMap(exchange -> image.bindingsFrom(exchange.name()).stream())
-                .filter(binding -> !targetsOmittedQueue(image, binding))
+                .filter(binding ->
+                        !targetsOmittedQueue(image, binding) && !(isStable && RuntimeObjects.includes(binding, image)))
                 .map(binding -> new ExportedBinding(
                         binding.source().value(),
                         vhostOrNull(binding.vhost(), withVhost),

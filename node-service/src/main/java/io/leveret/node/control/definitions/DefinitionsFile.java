@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,7 @@ public final class DefinitionsFile {
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
     private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
     private final @Nullable VhostName targetVhost;
+    private final Set<String> sections = new HashSet<>();
     private boolean hasPolicyList;
     private boolean isFromLeveret;
     private boolean isFromRabbitMq4;
@@ -64,6 +66,9 @@ public final class DefinitionsFile {
             entries.add(sectionEntry);
             return;
         }
+        if (json.hasNonNull(kind) && (targetVhost == null || VHOST_SECTIONS.contains(kind))) {
+            sections.add(kind);
+        }
         boolean isClusterWide = CLUSTER_SECTIONS.contains(kind);
         boolean hasMd5 = kind.equals("users")
                 && MD5_VERSIONS
@@ -96,6 +101,23 @@ public final class DefinitionsFile {
     /** Whether the file has a "policies" section, as exports do. If not, the policies of its queues are unknown. */
     boolean hasPolicyList() {
         return hasPolicyList;
+    }
+
+    /** Whether the file has the section, even if it is empty, and the import does not ignore it. */
+    boolean hasSection(String kind) {
+        return sections.contains(kind);
+    }
+
+    /** Returns the vhosts that the file lists or has objects in. */
+    Set<String> namedVhosts() {
+        if (targetVhost != null) {
+            return Set.of(targetVhost.value());
+        }
+        Stream<String> ofObjects = Stream.concat(VHOST_SECTIONS.stream(), Stream.of("permissions", "topic_permissions"))
+                .flatMap(kind -> entries(kind).stream())
+                .map(ImportEntry::rawVhostName);
+        return Stream.concat(entries("vhosts").stream().map(entry -> entry.optionalString("name")), ofObjects)
+                .collect(Collectors.toSet());
     }
 
     /** Whether Leveret exported the file. Any other file is assumed to be written for RabbitMQ. */

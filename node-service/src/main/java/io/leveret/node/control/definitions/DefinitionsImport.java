@@ -5,6 +5,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -23,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +59,13 @@ public final class DefinitionsImport {
     private final DefinitionsFile file;
     private final ImportPlan plan;
     private final PolicyReview review;
+    private final ClusterImage cluster;
+    private int submitted;
     private boolean isApplied;
 
-    private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan, PolicyReview review) {
+    private DefinitionsImport(
+            Definitions store, DefinitionsFile file, ImportPlan plan, PolicyReview review, ClusterImage cluster) {
+        this.cluster = cluster;
         this.store = store;
         this.file = file;
         this.plan = plan;
@@ -86,7 +93,7 @@ public final class DefinitionsImport {
         PatternReview.addNotes(file);
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
         review.notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
-        return new DefinitionsImport(store, file, plan, review);
+        return new DefinitionsImport(store, file, plan, review, cluster);
     }
 
     /** Returns all data nodes, including those that are down or still starting. */
@@ -110,6 +117,20 @@ public final class DefinitionsImport {
                 .forEach(entry -> entry.differences()
                         .forEach(note -> differences.merge(entry.json(), note, (first, next) -> first + "; " + next)));
         return differences;
+    }
+
+    /** Returns the metadata on which the plan is based. */
+    ClusterImage cluster() {
+        return cluster;
+    }
+
+    /** Returns the definitions as they will be after the import. */
+    DefinitionsImage result() {
+        return plan.image();
+    }
+
+    Stream<DefinitionChange> changes() {
+        return plan.rounds().stream().flatMap(List::stream).map(Step::change);
     }
 
     /** Whether any entry of the file is invalid. */
@@ -149,29 +170,37 @@ public final class DefinitionsImport {
 
     /** @param progress receives the number of changes applied so far */
     DefinitionsImport apply(String author, IntConsumer progress) {
-        int applied = 0;
-        for (List<Step> round : plan.rounds()) {
+        submit(change -> true, author, progress, this::onRefused);
+        isApplied = true;
+        return this;
+    }
+
+    /** Submits the selected changes in their planned order. */
+    void submit(
+            Predicate<DefinitionChange> filter,
+            String author,
+            IntConsumer progress,
+            BiConsumer<Step, String> onRefused) {
+        for (List<Step> planned : plan.rounds()) {
+            List<Step> round =
+                    planned.stream().filter(step -> filter.test(step.change())).toList();
             int offset = 0;
             while (offset < round.size()) {
                 boolean isQueue = round.get(offset).change() instanceof DefinitionChange.DeclareQueue;
                 int batchSize = isQueue ? Math.min(MAX_QUEUES_IN_FLIGHT, 1 + offset / BATCH_DIVISOR) : MAX_IN_FLIGHT;
                 List<Step> batch = round.subList(offset, Math.min(round.size(), offset + batchSize));
-                proposeWithRetry(batch, author);
+                proposeWithRetry(batch, author).forEach(onRefused);
                 offset += batch.size();
-                applied += batch.size();
-                progress.accept(applied);
+                submitted += batch.size();
+                progress.accept(submitted);
             }
         }
-        isApplied = true;
-        return this;
     }
 
-    private void proposeWithRetry(List<Step> steps, String author) {
-        Map<Step, String> refusals;
+    private Map<Step, String> proposeWithRetry(List<Step> steps, String author) {
         for (int attempt = 1; ; attempt++) {
             try {
-                refusals = propose(steps, author);
-                break;
+                return propose(steps, author);
             } catch (ControlApiException e) {
                 if (attempt == MAX_ATTEMPTS) {
                     throw ControlApiException.unknownOutcome(
@@ -180,7 +209,6 @@ public final class DefinitionsImport {
                 }
             }
         }
-        refusals.forEach(this::onRefused);
     }
 
     /**

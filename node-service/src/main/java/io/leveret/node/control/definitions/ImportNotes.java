@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Adds warnings to the import report for objects that are valid but may not behave as expected. Deterministic. */
 final class ImportNotes {
-    private static final String PURPOSE_ARGUMENT = "x-internal-purpose";
+    private static final String PURPOSE_ARGUMENT = RuntimeObjects.PURPOSE_ARGUMENT;
     private static final Set<String> EXCHANGE_ARGUMENTS = Set.of("x-delayed-type", PURPOSE_ARGUMENT);
 
     private final Set<String> nodes;

@@ -13,11 +13,15 @@ import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.vhost.DefinitionImportValidator;
+import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.QueueResource;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Plans the changes that import the queues, exchanges and bindings of a definitions file. Not thread-safe. */
@@ -25,6 +29,9 @@ final class TopologyImportPlanner {
 
     private final ImportPlan plan;
     private final ImportNotes notes;
+
+    /** The existing bindings that have arguments, as an export has them. Filled on demand. */
+    private final Map<ExchangeName, Set<BindingDefinition>> exportedBindings = new HashMap<>();
 
     TopologyImportPlanner(ImportPlan plan, ImportNotes notes) {
         this.plan = plan;
@@ -134,7 +141,25 @@ final class TopologyImportPlanner {
         if (source != null) {
             throwIfPresent(DefinitionImportValidator.validate(source, binding));
         }
-        plan.add(entry, new DefinitionChange.Bind(binding), entry::skip);
+        if (binding.arguments().isEmpty()
+                || !exportedBindings
+                        .computeIfAbsent(binding.source(), this::exportBindings)
+                        .contains(binding)) {
+            plan.add(entry, new DefinitionChange.Bind(binding), entry::skip);
+        }
+    }
+
+    private Set<BindingDefinition> exportBindings(ExchangeName source) {
+        return plan.image().bindingsFrom(source).stream()
+                .filter(binding -> !binding.arguments().isEmpty())
+                .map(binding -> new BindingDefinition(
+                        source, binding.destination(), binding.bindingKey(), exportedArguments(binding)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the arguments as an import reads them from an export, which loses a client's numeric types. */
+    static Map<String, Object> exportedArguments(BindingDefinition binding) {
+        return Json.toMap(Json.parse(Json.toBytes(binding.arguments())));
     }
 
     private static void throwIfPresent(Optional<String> error) {

@@ -130,7 +130,7 @@ public final class ControlServlet extends HttpServlet {
         byte[] body = sentDigest.isEmpty() ? unverified : readBody(request, digest, memory);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
-        BodyLimits.check(body, path.get(0).equals("definitions"), HeapBudget.heapBytes());
+        BodyLimits.check(body, path.get(0).startsWith("definitions"), HeapBudget.heapBytes());
         ControlRequest controlRequest = new ControlRequest(
                 request.getMethod(),
                 match.pathParams(),

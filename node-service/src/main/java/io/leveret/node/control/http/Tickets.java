@@ -26,6 +26,7 @@ public final class Tickets {
     private static final int BLOCK_BYTES = 256;
 
     private final AesGcm cipher;
+    private final byte[] digestKey;
 
     /** A decrypted ticket. {@code password} is used to revalidate the login, and is null if that is not needed. */
     public record Ticket(Login login, @Nullable String password) {
@@ -47,6 +48,13 @@ public final class Tickets {
     public Tickets(String secret, Randomness randomness) {
         byte[] secretBytes = secret.strip().getBytes(StandardCharsets.UTF_8);
         this.cipher = AesGcm.withDerivedKeys(salt -> deriveKey(secretBytes, salt), randomness::fill);
+        this.digestKey =
+                Digests.hmacSha256(secretBytes).doFinal("leveret-digest-1".getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns a digest that is equal on all nodes, and from which a password in its input cannot be guessed. */
+    public Mac newKeyedDigest() {
+        return Digests.hmacSha256(digestKey);
     }
 
     private static byte[] deriveKey(byte[] secret, byte[] salt) {

@@ -31,7 +31,8 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * Records changes made through this node's control API in the timeline, the cluster's audit log. This covers all
- * changes by the admin UI and the CLI. Each request yields one entry, however much it changes. Thread-safe.
+ * changes by the admin UI and the CLI. Each request yields one entry, and an import another for each policy.
+ * Thread-safe.
  */
 public final class RouteAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(RouteAuditor.class);
@@ -59,6 +60,34 @@ public final class RouteAuditor {
         RouteAuditor auditor = new RouteAuditor(routes, currentTimeline);
         return routes.wrapHandlers((operation, handler) ->
                 operation.audit() == null ? handler : request -> auditor.handle(operation, handler, request));
+    }
+
+    /** Returns the entry for one object that an import has changed, as if {@code equivalent} had changed it. */
+    public static TimelineEntry entryForImport(
+            Timeline timeline,
+            ControlRequest request,
+            Operation.Call<?> equivalent,
+            @Nullable Object before,
+            @Nullable Object after) {
+        Audit audit = Objects.requireNonNull(equivalent.operation().audit());
+        Timeline.Position position = timeline.nextPosition();
+        return new TimelineEntry(
+                timeline.newId(),
+                position.order(),
+                position.timeMillis(),
+                audit.topic(),
+                new Author(request.author(), via(request), timeline.localNode().value()),
+                audit.describe(equivalent.variables(), field -> ""),
+                new Result(Result.DONE, "By a definitions file.", toStoredJson(before), toStoredJson(after)),
+                List.of());
+    }
+
+    private static @Nullable String toStoredJson(@Nullable Object state) {
+        return state == null ? null : toRedactedJson(parseState(Json.toBytes(state)));
+    }
+
+    private static JsonNode parseState(byte[] state) {
+        return state.length > MAX_STATE_BYTES ? NOT_STORED : Json.parse(state);
     }
 
     private static boolean isDryRun(Operation<?> operation, ControlRequest request) {
@@ -145,8 +174,7 @@ public final class RouteAuditor {
                 return null;
             }
             try {
-                byte[] json = audit.recordsBody() ? request.body() : readState();
-                return json.length > MAX_STATE_BYTES ? NOT_STORED : Json.parse(json);
+                return parseState(audit.recordsBody() ? request.body() : readState());
             } catch (RuntimeException e) {
                 ControlApiException refusal = ControlApiException.fromException(e);
                 return refusal != null && refusal.status() <= NOT_FOUND ? null : NOT_STORED;

@@ -114,10 +114,18 @@ public final class Timeline implements AutoCloseable {
 
     /** Adds an entry, and blocks for up to a second until the running nodes have received it. */
     public void record(TimelineEntry entry) {
-        log.add(entry);
+        recordAll(List.of(entry));
+    }
+
+    /** Like {@link #record}, with one push for all entries. */
+    public void recordAll(List<TimelineEntry> entries) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        entries.forEach(log::add);
         worker.wakeUp();
         try {
-            peers.push(deps.clusterId(), List.of(entry)).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            peers.push(deps.clusterId(), entries).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a node did not take an entry of the timeline, and will pull it: {}", e.toString());
         } catch (InterruptedException e) {

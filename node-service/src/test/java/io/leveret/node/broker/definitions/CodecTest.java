@@ -63,7 +63,12 @@ class CodecTest {
             new DefinitionChange.ResumeQueue(Q, new QueuePause(1, 3)),
             new DefinitionChange.ResumeQueue(Q, null));
 
-    private static final List<DefinitionChange> CONDITIONAL_DELETIONS = List.of(
+    private static final DefinitionChange POLICY_BATCH = new DefinitionChange.ReplacePolicies(List.of(
+            new PolicyReplacement(true, null, new PolicyDefinition(V, "p", "", ApplyTo.ALL, 1, Map.of())),
+            new PolicyReplacement(false, new PolicyDefinition(V, "p", "", ApplyTo.ALL, 1, Map.of()), null)));
+
+    private static final List<DefinitionChange> CONDITIONAL_CHANGES = List.of(
+            POLICY_BATCH,
             new DefinitionChange.DeleteQueueIfOwner(Q, null),
             new DefinitionChange.DeleteQueueIfOwner(Q, new QueueOwner(new NodeName("n"), 2, 9)),
             new DefinitionChange.DeleteParameterIfEqual(new ParameterDefinition(V, "shovel", "s", TABLE, null)));
@@ -114,7 +119,7 @@ class CodecTest {
     @Test
     void everyKindOfChangeIsDecodedAsItWasEncoded() {
         List<Class<?>> kinds = new ArrayList<>();
-        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_DELETIONS)
+        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_CHANGES)
                 .flatMap(List::stream)
                 .toList()) {
             byte[] bytes = encoded(change);
@@ -130,6 +135,13 @@ class CodecTest {
         kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
         kinds.add(DefinitionChange.Replicated.class); // see EpochRangesTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void policyBatchHasStableEncoding() {
+        String policy = "0176017000000000000100";
+        assertThat(HexFormat.of().formatHex(encoded(POLICY_BATCH)))
+                .isEqualTo("3402010001" + policy + "0001" + policy + "00");
     }
 
     @Test

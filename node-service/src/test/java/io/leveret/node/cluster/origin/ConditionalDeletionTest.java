@@ -192,4 +192,15 @@ class ConditionalDeletionTest {
         cluster.declare(DelayQueue.of(exchange), List.of(new NodeName("a"), new NodeName("b"), new NodeName("c")));
         return exchange;
     }
+
+    @Test
+    void ifSettledCountsUnackedMessages() {
+        declare("a");
+        TestSubscriber consumer = cluster.node("c").subscriber("q", 0).start(1);
+        cluster.node("c").publisher("q", 0).publish(1, "m", true);
+        await().until(() -> consumer.bodies().size() == 1);
+        assertThat(delete(new DeletionRequest(false, true, true, "guest")))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(Status.NOT_EMPTY);
+    }
 }

@@ -97,7 +97,7 @@ public final class QueueListResource {
         return request.json(QueueNames.class);
     }
 
-    static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
+    public static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
         return cluster.queryAll(localReport(cluster, names), PeerOperations.QUEUE_ROWS.path(), names, NodeReport.class);
     }
 

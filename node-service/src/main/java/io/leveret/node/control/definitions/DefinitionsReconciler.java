@@ -1,0 +1,190 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.PasswordRedactor;
+import io.leveret.model.VhostName;
+import io.leveret.model.view.DefinitionsPlan;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.definitions.ChangeCodec;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.PassiveGuard;
+import io.leveret.node.broker.definitions.PolicyReplacement;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlApiException;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.resource.broker.PolicyResource;
+import io.leveret.node.control.view.SettingsDiff;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+
+/**
+ * Makes the cluster match a definitions file: an import with atomic policy changes, followed by removals. It stops at
+ * the first refusal, so that nothing is removed whose replacement is missing. Blocking, and not thread-safe.
+ */
+final class DefinitionsReconciler {
+    private static final int ID_BYTES = 12;
+
+    /** Maximum size of a vhost's policy changes, which must fit into one Raft entry. */
+    private static final int MAX_BATCH_BYTES = 2_000_000;
+
+    private final MetadataStore store;
+    private final DefinitionsImport additions;
+    private final PrunePlanner pruning;
+    private final QueuePruner queues;
+    private final DefinitionsImage before;
+    private final Map<VhostName, DefinitionChange> policyBatches = new TreeMap<>();
+
+    private enum Phase {
+        SETTINGS,
+        POLICIES,
+        TOPOLOGY,
+        SHOVELS;
+
+        static Phase of(DefinitionChange change) {
+            if (change instanceof DefinitionChange.PutPolicy
+                    || change instanceof DefinitionChange.PutOperatorPolicy
+                    || change instanceof DefinitionChange.DeletePolicy
+                    || change instanceof DefinitionChange.DeleteOperatorPolicy) {
+                return POLICIES;
+            }
+            if (change instanceof DefinitionChange.DeclareQueue
+                    || change instanceof DefinitionChange.DeclareExchange
+                    || change instanceof DefinitionChange.Bind) {
+                return TOPOLOGY;
+            }
+            return change instanceof DefinitionChange.PutParameter put
+                            && put.parameter().component().equals(ShovelReader.COMPONENT)
+                    ? SHOVELS
+                    : SETTINGS;
+        }
+    }
+
+    DefinitionsReconciler(MetadataStore store, DefinitionsImport additions, PrunePlanner pruning, QueuePruner queues) {
+        this.store = store;
+        this.additions = additions;
+        this.pruning = pruning;
+        this.queues = queues;
+        this.before = additions.cluster().definitions();
+    }
+
+    /** Computes the plan without side effects. {@code digest} must already cover the file. */
+    DefinitionsPlan plan(Mac digest) {
+        pruning.planAll(queues);
+        DefinitionsImage after = pruning.result();
+        Stream.concat(additions.changes(), pruning.removals().stream().map(PrunePlanner.Removal::change))
+                .forEach(change -> {
+                    String reason = PassiveGuard.refusalReason(change, before);
+                    if (reason != null) {
+                        throw ControlApiException.badRequest(reason);
+                    }
+                });
+        for (VhostName vhost : after.vhosts().keySet()) {
+            List<PolicyReplacement> replacements = PolicyReplacement.between(before, after, vhost);
+            if (!replacements.isEmpty()) {
+                policyBatches.put(vhost, toBatch(vhost, replacements));
+                // The effect of a policy also depends on those that stay.
+                for (var policies : List.of(before.policies(vhost), before.operatorPolicies(vhost))) {
+                    digest.update(Json.toBytes(
+                            policies.values().stream().map(PolicyResource::view).toList()));
+                }
+            }
+        }
+        DefinitionsDiff diff = new DefinitionsDiff(before, after);
+        diff.update(digest);
+        return new DefinitionsPlan(
+                HexFormat.of().formatHex(digest.doFinal(), 0, ID_BYTES),
+                false,
+                diff.view(),
+                SettingsDiff.between(before, after),
+                pruning.kept(),
+                additions.report().remarks().stream()
+                        .map(PasswordRedactor.HIDDEN::redact)
+                        .toList());
+    }
+
+    private static DefinitionChange toBatch(VhostName vhost, List<PolicyReplacement> replacements) {
+        DefinitionChange batch = new DefinitionChange.ReplacePolicies(replacements);
+        RecordWriter out = new RecordWriter();
+        ChangeCodec.write(out, batch);
+        if (out.toByteArray().length > MAX_BATCH_BYTES) {
+            throw ControlApiException.badRequest("the policy changes of vhost '" + vhost + "' exceed " + MAX_BATCH_BYTES
+                    + " bytes. Apply them in several files");
+        }
+        return batch;
+    }
+
+    /** Applies the {@link #plan}. {@code progress} receives the number of imported changes. */
+    void apply(String author, IntConsumer progress) {
+        Consumer<Phase> importer =
+                phase -> additions.submit(change -> Phase.of(change) == phase, author, progress, (step, reason) -> {
+                    throw conflict(step.entry().location(), reason);
+                });
+        try {
+            importer.accept(Phase.SETTINGS);
+            // New queues should start mirrored, but existing ones must not dead-letter to a target that is still
+            // missing.
+            replacePolicies(vhost -> before.queues(vhost).isEmpty(), author);
+            importer.accept(Phase.TOPOLOGY);
+            Await.result(store.whenPropagated());
+            replacePolicies(vhost -> !before.queues(vhost).isEmpty(), author);
+            importer.accept(Phase.SHOVELS);
+            Await.result(store.whenPropagated());
+            pruning.removals().stream()
+                    .filter(removal -> Phase.of(removal.change()) != Phase.POLICIES)
+                    .forEach(removal -> remove(removal, author));
+            Await.result(store.whenPropagated());
+        } catch (ControlApiException e) {
+            // Other statuses would claim that nothing has changed.
+            String reason = e.reason() + ". The plan may be partly applied: plan again to see what is left";
+            throw e.status() == 409
+                    ? new ControlApiException(409, e.error(), reason)
+                    : ControlApiException.unknownOutcome(reason);
+        }
+    }
+
+    private void replacePolicies(Predicate<VhostName> filter, String author) {
+        policyBatches.forEach((vhost, batch) -> {
+            if (filter.test(vhost)) {
+                submit("the policies of vhost '" + vhost + "'", batch, author);
+            }
+        });
+    }
+
+    private void remove(PrunePlanner.Removal removal, String author) {
+        ClusterImage cluster = Await.result(store.clusterUpToDate());
+        DefinitionChange.AppliedChange now = removal.change().applyTo(cluster.definitions());
+        if (now.outcome().kind() != Outcome.Kind.DELETED || !now.delta().equals(removal.delta())) {
+            throw conflict(removal.description(), "it has changed meanwhile");
+        }
+        if (removal.change() instanceof DefinitionChange.DeleteQueue delete) {
+            String reason = queues.delete(delete.queue(), author);
+            if (reason != null) {
+                throw conflict(removal.description(), reason);
+            }
+        } else {
+            submit(removal.description(), removal.change(), author);
+        }
+    }
+
+    private void submit(String description, DefinitionChange change, String author) {
+        Outcome.Refusal refusal = Await.result(store.submit(change, author)).refusal();
+        if (refusal != null) {
+            throw conflict(description, refusal.reason());
+        }
+    }
+
+    private static ControlApiException conflict(String description, String reason) {
+        return new ControlApiException(409, "conflict", "stopped at " + description + ": " + reason);
+    }
+}

@@ -1,0 +1,285 @@
+package io.leveret.node.control.definitions;
+
+import static io.leveret.node.server.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.model.VhostName;
+import io.leveret.model.view.DefinitionsPlan;
+import io.leveret.model.view.DefinitionsPlan.PlannedChange;
+import io.leveret.model.view.ImportReport;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.server.ControlFixture;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans, applies and prunes over the control API. Each test has a new vhost {@code v}. */
+class DefinitionsPlanTest {
+    private static final String TOPOLOGY = "/v?prune=queues,exchanges,bindings";
+    private static final String NO_TOPOLOGY = "{'queues':[],'exchanges':[],'bindings':[]}";
+
+    @TempDir
+    static Path directory;
+
+    private static ControlFixture node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new ControlFixture(directory);
+        List.of(Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION, Feature.QUEUE_USAGE)
+                .forEach(feature -> node.define(FeatureFlags.changeToEnable(feature.flag())));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.close();
+    }
+
+    @BeforeEach
+    void createVhost() {
+        node.ask("DELETE", "/vhosts/v", "");
+        expect(204, post("/definitions", "{'vhosts':[{'name':'v'}],'permissions':[" + permission("guest") + "]}"));
+    }
+
+    private static String permission(String user) {
+        return "{'user':'" + user + "','vhost':'v','configure':'.*','write':'.*','read':'.*'}";
+    }
+
+    private static String policy(String name, String keys) {
+        return "{'policies':[{'vhost':'v','name':'" + name + "','pattern':'^q','definition':{" + keys + "}}]}";
+    }
+
+    private static ControlFixture.Reply post(String path, String json) {
+        return node.ask("POST", path, json.replace('\'', '"'));
+    }
+
+    private static void load(String json) {
+        expect(204, post("/definitions/v", json));
+    }
+
+    private static DefinitionsPlan plan(String target, String file) {
+        ControlFixture.Reply reply = post("/definitions-plan" + target, file);
+        expect(200, reply);
+        return Json.MAPPER.readValue(reply.body(), DefinitionsPlan.class);
+    }
+
+    private static ControlFixture.Reply apply(String target, String file, DefinitionsPlan plan) {
+        return post("/definitions-apply" + target + (target.contains("?") ? "&" : "?") + "plan=" + plan.id(), file);
+    }
+
+    private static DefinitionsPlan converge(String target, String file) {
+        DefinitionsPlan plan = plan(target, file);
+        expect(200, apply(target, file, plan));
+        assertThat(plan(target, file).changes()).isEmpty();
+        return plan;
+    }
+
+    private static Connection connect() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort);
+        factory.setVirtualHost("v");
+        return factory.newConnection();
+    }
+
+    private static void publish(Channel channel, String queue, int count) throws Exception {
+        channel.queueDeclare(queue, true, false, false, Map.of());
+        channel.confirmSelect();
+        for (int i = 0; i < count; i++) {
+            channel.basicPublish("", queue, null, new byte[1]);
+        }
+        channel.waitForConfirmsOrDie(60_000);
+    }
+
+    @Test
+    void showsFieldsAndEffectsWithoutChangingAnything() {
+        load("{'queues':[{'name':'q','durable':true}]}");
+        load(policy("p", "'ha-mode':'all','max-length':5"));
+        String file = policy("p", "'max-length':6");
+        DefinitionsPlan plan = plan("", file);
+        assertThat(plan.changes())
+                .flatMap(PlannedChange::fields)
+                .map(DefinitionsPlan.FieldChange::line)
+                .containsExactly("- definition.ha-mode: \"all\"", "~ definition.max-length: 5 -> 6");
+        assertThat(plan.effects())
+                .anyMatch(effect -> effect.isRisky() && effect.sentence().contains("ha-mode"));
+        for (String option : List.of("dry-run", "report")) {
+            ImportReport report = Json.MAPPER.readValue(
+                    post("/definitions?" + option + "=true", file).body(), ImportReport.class);
+            assertThat(report.effects()).isEqualTo(plan.effects());
+        }
+    }
+
+    @Test
+    void hidesSecrets() {
+        String file = """
+                {'users':[{'name':'u','password':'hunter2','tags':''}],
+                 'global_parameters':[{'name':'api_token','value':'hunter2'},{'name':'g','value':[{'secret':'hunter2'}]}],
+                 'parameters':[{'vhost':'v','component':'federation-upstream','name':'f','value':{'uri':'amqp://u:hunter2@localhost'}}]}""";
+        assertThat(converge("", file).toString()).doesNotContain("hunter");
+        DefinitionsPlan update = converge("", file.replace("hunter2", "hunter3"));
+        assertThat(update.changes())
+                .flatMap(PlannedChange::fields)
+                .hasSize(4)
+                .allMatch(field ->
+                        field.before().contains("(hidden)") && field.before().equals(field.after()));
+    }
+
+    @Test
+    void refusesOutdatedPlanButIgnoresUnrelatedChanges() {
+        String file = policy("p", "'max-length':1");
+        DefinitionsPlan outdated = plan("", file);
+        expect(400, "?plan=", post("/definitions-apply", file));
+        expect(409, apply("", policy("p", "'max-length':2"), outdated));
+        load(policy("other", "'max-length':3"));
+        expect(409, apply("", file, outdated));
+        expect(404, node.get("/policies/v/p"));
+        DefinitionsPlan current = plan("", file);
+        load("{'queues':[{'name':'unrelated'}]}");
+        expect(200, apply("", file, current));
+    }
+
+    @Test
+    void swapsPoliciesWithoutExposingLimit() throws Exception {
+        // If either change came first, one of the queues would get the limit.
+        String file = """
+                {'policies':[{'name':'limit','pattern':'','priority':-1,'definition':{'max-length':1}},
+                 {'name':'a','pattern':'A','definition':{'max-length':9}},
+                 {'name':'b','pattern':'B','definition':{'max-length':9}}]}""";
+        load(file.replace("A", "q1").replace("B", "q2"));
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "q1", 5);
+            publish(channel, "q2", 5);
+            converge("/v?prune=policies", file.replace("A", "q2").replace("B", "q1"));
+            assertThat(channel.messageCount("q1") + channel.messageCount("q2")).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void createsDeadLetterTargetBeforePolicy() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "q", 5);
+            converge("/v", """
+                    {'policies':[{'name':'p','pattern':'^q','definition':{'max-length':1,'dead-letter-exchange':'x'}}],
+                     'queues':[{'name':'dead'}],'exchanges':[{'name':'x','type':'fanout'}],
+                     'bindings':[{'source':'x','destination':'dead','destination_type':'queue'}]}""");
+            await().until(() -> channel.messageCount("dead") == 4);
+        }
+    }
+
+    @Test
+    void prunesOnlyUnusedTopology() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "empty", 0);
+            publish(channel, "full", 1);
+            publish(channel, "unacked", 1);
+            channel.basicGet("unacked", false);
+            publish(channel, "consumed", 0);
+            channel.basicConsume("consumed", (tag, message) -> {}, tag -> {});
+            channel.exchangeDeclare("old", "fanout");
+            channel.queueBind("empty", "old", "");
+            channel.exchangeDeclare("replies", "fanout");
+            channel.queueBind(channel.queueDeclare().getQueue(), "replies", "");
+            channel.exchangeDeclare("internal", "fanout", true, false, true, Map.of());
+            DefinitionsPlan plan = converge(TOPOLOGY, NO_TOPOLOGY);
+            assertThat(plan.changes()).map(PlannedChange::name).containsExactly("empty", "old", "old -> empty");
+            assertThat(plan.kept())
+                    .containsExactly(
+                            "queue 'consumed' in vhost 'v': it has consumers",
+                            "queue 'full' in vhost 'v': it has messages",
+                            "queue 'unacked' in vhost 'v': it has messages",
+                            "exchange 'internal' in vhost 'v': it is internal",
+                            "exchange 'replies' in vhost 'v': it has bindings");
+        }
+    }
+
+    @Test
+    void keepsQueueThatReceivesMessageAfterPlan() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "q", 0);
+            DefinitionsPlan plan = plan(TOPOLOGY, NO_TOPOLOGY);
+            publish(channel, "q", 1);
+            expect(409, apply(TOPOLOGY, NO_TOPOLOGY, plan));
+            assertThat(channel.messageCount("q")).isOne();
+        }
+    }
+
+    @Test
+    void keepsQueueThatNoNodeReports() {
+        QueuePruner pruner = new QueuePruner(queue -> null, names -> List.of());
+        assertThat(pruner.findUsed(new VhostName("v"), List.of("q")).get("q")).contains("did not respond");
+    }
+
+    @Test
+    void keepsListedObjectsThatAreSkippedOrAutoDelete() {
+        String exchange = "'exchanges':[{'name':'x','auto_delete':true}]";
+        load("{'queues':[{'name':'q'}]," + exchange
+                + ",'bindings':[{'source':'x','destination':'q','destination_type':'queue'}]}");
+        DefinitionsPlan plan =
+                plan(TOPOLOGY, "{'queues':[{'name':'q','durable':true}],'bindings':[]," + exchange + "}");
+        assertThat(plan.changes()).isEmpty();
+        assertThat(plan.kept()).singleElement().asString().contains("auto-delete exchange 'x'");
+        assertThat(plan.notes()).singleElement().asString().contains("skipped");
+    }
+
+    @Test
+    void prunesOnlyNamedVhostsAndPresentSections() {
+        load(policy("p", "'max-length':1"));
+        assertThat(plan("?prune=policies", "{'vhosts':[{'name':'/'}],'policies':[]}")
+                        .changes())
+                .isEmpty();
+        expect(400, "no list 'policies'", post("/definitions-plan/v?prune=policies", "{'policys':[]}"));
+        expect(400, "no list 'permissions'", post("/definitions-plan/v?prune=permissions", "{'permissions':[]}"));
+        expect(400, "The kinds are", post("/definitions-plan?prune=users", "{'users':[]}"));
+    }
+
+    @Test
+    void prunesSettingsExceptOfProtectedUser() {
+        converge(
+                "",
+                "{'users':[{'name':'robot','password':'x','tags':'protected'}],'permissions':[" + permission("robot")
+                        + "]," + """
+                'topic_permissions':[{'user':'guest','vhost':'v','exchange':'amq.topic','write':'','read':''}],
+                'parameters':[{'vhost':'v','component':'vhost-limits','name':'limits','value':{'max-queues':9}},
+                 {'vhost':'v','component':'operator_policy','name':'o','value':{'pattern':'','definition':{'max-length':1}}}]}""");
+        DefinitionsPlan plan = converge(
+                "?prune=permissions,topic_permissions,parameters,operator_policies",
+                "{'vhosts':[{'name':'v'}],'permissions':[],'topic_permissions':[],'parameters':[]}");
+        assertThat(plan.changes())
+                .map(PlannedChange::name)
+                .containsExactly("guest", "guest at amq.topic", "vhost-limits/limits", "operator_policy/o");
+        assertThat(plan.kept()).containsExactly("permission 'robot' in vhost 'v': the user is protected");
+    }
+
+    @Test
+    void stableExportOmitsTemporaryQueuesAndHasEmptyPlan() throws Exception {
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("q", true, false, false, Map.of("x-max-length", 5));
+            channel.queueBind("q", "amq.headers", "", Map.of("size", 5, "kind", "a"));
+            String export = node.get("/definitions?stable=true").body();
+            channel.queueBind(
+                    channel.queueDeclare("", false, false, true, Map.of()).getQueue(), "amq.fanout", "");
+            assertThat(node.get("/definitions?stable=true").body())
+                    .isEqualTo(export)
+                    .doesNotContain("product_version");
+            assertThat(plan("?prune=" + String.join(",", DefinitionsPlan.PRUNABLE_KINDS), export)
+                            .changes())
+                    .isEmpty();
+        }
+    }
+}
