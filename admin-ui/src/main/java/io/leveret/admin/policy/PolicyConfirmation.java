@@ -2,6 +2,7 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.PolicyPreview;
+import io.leveret.model.control.SettingsChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -14,20 +15,30 @@ import org.springframework.util.DigestUtils;
  * Records which policy and which effects the user has confirmed. It is sent in a hidden field, because the form stays
  * editable after the prompt. This guards against mistakes, not attacks: the API can save any policy.
  *
- * @param policy a digest of the form
+ * @param policy a digest of the form, and of the changes of settings that it was warned of
  * @param counts the displayed numbers of affected queues and mirrors. Byte counts are too volatile to include.
  */
 record PolicyConfirmation(String policy, List<Integer> counts) {
 
     /** Creates the confirmation for a form, which must have passed validation. */
     static PolicyConfirmation of(PolicyForm form, @Nullable PolicyPreview effects) {
-        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body()));
+        List<SettingsChange> warnings = effects == null ? List.of() : PreviewPanel.warnings(effects);
+        List<String> keys = warnings.stream()
+                .map(change -> change.keys().toString())
+                .sorted()
+                .toList();
+        int warned = warnings.stream().mapToInt(SettingsChange::count).sum();
+        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body(), keys));
         return new PolicyConfirmation(
                 DigestUtils.md5DigestAsHex(json.getBytes(StandardCharsets.UTF_8)),
                 effects == null
                         ? List.of()
                         : Stream.concat(
-                                        Stream.of(effects.leadersMoved(), effects.mirrorsDropped(), effects.lessSafe()),
+                                        Stream.of(
+                                                effects.leadersMoved(),
+                                                effects.mirrorsDropped(),
+                                                effects.lessSafe(),
+                                                warned),
                                         PolicyRisk.all(effects).stream().map(PolicyRisk::count))
                                 .toList());
     }

@@ -113,6 +113,7 @@ final class PolicyDeleter {
                                 + " would be dropped. The leaders keep their messages. "
                                 + "Mirrors that come back later start empty, and must be synchronised.");
         PreviewPanel.losses(effects).forEach(loss -> consequences.add(loss + "."));
+        PreviewPanel.otherChanges(effects).forEach(change -> consequences.add(change + "."));
         return new Confirmation(
                 title,
                 consequences,

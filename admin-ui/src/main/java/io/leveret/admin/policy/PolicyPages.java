@@ -86,7 +86,7 @@ class PolicyPages {
             form = retryForm(in, request.getParameter("retry"));
             model.addAttribute("createsQueue", true);
         }
-        return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
+        return page(new EditorState(path, form, preview(path, form, frame, model)), frame, request, model);
     }
 
     /** Returns a form that adds retries on top of the policies of one queue. */
@@ -139,6 +139,9 @@ class PolicyPages {
         } else if (fields.getOrDefault("remove", "").matches("[0-9]{1,9}")) {
             form = form.remove(Integer.parseInt(fields.getOrDefault("remove", "")));
         }
+        if ("keep".equals(fields.get("do"))) {
+            return save(path, form.add(PolicyKey.INHERIT + "=true"), "", frame, request, model, flash);
+        }
         String action = fields.getOrDefault("do", "");
         if (!action.equals("save") && !action.equals("confirm")) {
             model.addAttribute(
@@ -146,7 +149,7 @@ class PolicyPages {
                     PolicyPreset.named(fields.getOrDefault("add", "")).isPresent()
                             ? form.nextFieldAfterTask()
                             : form.nextField());
-            return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
+            return page(new EditorState(path, form, preview(path, form, frame, model)), frame, request, model);
         }
         String confirmation = action.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
         return save(path, form, confirmation, frame, request, model, flash);
@@ -172,7 +175,7 @@ class PolicyPages {
         PolicyPreview effects = null;
         PreviewPanel preview;
         try {
-            effects = fetchPreview(path, form);
+            effects = fetchPreview(path, form, model);
             preview = PreviewPanel.of(effects, form.name(), frame.cluster());
         } catch (BrokerRefusedException e) {
             preview = PreviewPanel.forRefusal(e);
@@ -242,7 +245,7 @@ class PolicyPages {
         return VIEW;
     }
 
-    private PreviewPanel preview(String path, PolicyForm form, PageFrame frame) {
+    private PreviewPanel preview(String path, PolicyForm form, PageFrame frame, Model model) {
         if (form.isUntouched()) {
             return PreviewPanel.note("Fill in the form to see a preview.");
         }
@@ -252,16 +255,19 @@ class PolicyPages {
                     "Not complete yet: " + validated.faults().get(0).sentence());
         }
         try {
-            return PreviewPanel.of(fetchPreview(path, form), form.name(), frame.cluster());
+            return PreviewPanel.of(fetchPreview(path, form, model), form.name(), frame.cluster());
         } catch (BrokerRefusedException e) {
             return PreviewPanel.forRefusal(e);
         }
     }
 
-    private PolicyPreview fetchPreview(String path, PolicyForm form) {
+    private PolicyPreview fetchPreview(String path, PolicyForm form, Model model) {
         Map<String, Object> draft = new LinkedHashMap<>(form.body());
         draft.put("vhost", form.vhost());
         draft.put("name", form.name());
+        if (Boolean.TRUE.equals(model.getAttribute("createsQueue"))) {
+            draft.put(PolicyOperations.CREATES_QUEUE, true);
+        }
         return queries.get(PolicyOperations.forPath(path).preview.at().withBody(draft));
     }
 

@@ -17,11 +17,7 @@ record PolicyRisk(int count, String sentence, String buttonText) {
                         "may lose messages to a length limit, a delivery limit or a TTL",
                         "risk messages of"),
                 of(preview.expiring(), "queue", "would be deleted when unused, or sooner than now", "risk deleting"),
-                of(
-                        preview.blocked(),
-                        "queue",
-                        "would nack publishes, with fewer in-sync replicas than ha-min-in-sync",
-                        "block"),
+                blocked(preview),
                 of(
                         preview.weakened(),
                         "queue",
@@ -42,6 +38,19 @@ record PolicyRisk(int count, String sentence, String buttonText) {
     /** Returns the risks that affect at least one queue or exchange. */
     static Stream<PolicyRisk> applicable(PolicyPreview preview) {
         return all(preview).stream().filter(risk -> risk.count > 0);
+    }
+
+    /** Returns the risks that the preview's changes of settings do not describe. An earlier release lists none. */
+    static Stream<PolicyRisk> notInChanges(PolicyPreview preview) {
+        return applicable(preview).filter(risk -> preview.changes() == null || risk.equals(blocked(preview)));
+    }
+
+    private static PolicyRisk blocked(PolicyPreview preview) {
+        return of(
+                preview.blocked(),
+                "queue",
+                "would nack publishes, with fewer in-sync replicas than ha-min-in-sync",
+                "block");
     }
 
     private static PolicyRisk of(int count, String noun, String consequence, String verb) {

@@ -6,11 +6,25 @@ import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.PolicyPreview;
+import io.leveret.model.control.SettingsChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** The panel that previews the effects of saving a policy. {@code note} is set only if there is no preview. */
-public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queues, String note, String confirmation) {
+/**
+ * The panel that previews the effects of saving a policy.
+ *
+ * @param note set only if there is no preview
+ * @param changes the changes of settings that are not among the warnings in {@code pills}
+ */
+public record PreviewPanel(
+        List<Line> lines,
+        List<Pill> pills,
+        List<String> queues,
+        String note,
+        String confirmation,
+        List<String> changes,
+        List<String> keptByInherit) {
 
     /** A formatted number and its label. */
     public record Line(String figure, String text) {}
@@ -21,13 +35,13 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     private static final long LARGE_COPY_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
-        return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
+        return new PreviewPanel(List.of(), List.of(), List.of(), note, "", List.of(), List.of());
     }
 
     /** Creates the panel for a failed preview. The effects are unknown, so saving requires confirmation. */
     static PreviewPanel forRefusal(BrokerRefusedException refusal) {
         String note = "No preview: " + ErrorMessages.inWords(refusal.error().reason());
-        return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview");
+        return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview", List.of(), List.of());
     }
 
     static PreviewPanel of(PolicyPreview preview, String name, ClusterState cluster) {
@@ -45,7 +59,14 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         }
         String suffix = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
         addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + suffix, "mirrors are dropped" + suffix);
-        return new PreviewPanel(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
+        return new PreviewPanel(
+                lines,
+                pills(preview, name),
+                queues(preview, cluster),
+                "",
+                confirmation(preview),
+                otherChanges(preview),
+                preview.keptByInherit());
     }
 
     private static void addCount(List<Line> lines, int count, String singular, String plural) {
@@ -104,8 +125,38 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         if (preview.lessSafe() > 0) {
             losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer in-sync replicas");
         }
-        PolicyRisk.applicable(preview).map(PolicyRisk::sentence).forEach(losses::add);
+        warnings(preview).stream().map(SettingsChange::sentence).forEach(losses::add);
+        PolicyRisk.notInChanges(preview).map(PolicyRisk::sentence).forEach(losses::add);
         return losses;
+    }
+
+    /** Returns the changes of settings that need confirmation: risky ones, and those that displace another policy. */
+    static List<SettingsChange> warnings(PolicyPreview preview) {
+        return changesOf(preview).filter(change -> isWarning(change, preview)).toList();
+    }
+
+    /** Describes the changes of settings that are not {@link #warnings}. */
+    static List<String> otherChanges(PolicyPreview preview) {
+        List<String> sentences = new ArrayList<>();
+        changesOf(preview)
+                .filter(change -> !isWarning(change, preview))
+                .forEach(change -> sentences.add(change.sentence()));
+        if (preview.changes() == null) {
+            sentences.add("The node runs an earlier release, and cannot list the settings that change");
+        } else if (preview.changesOmitted() > 0) {
+            sentences.add("… and " + Formats.count(preview.changesOmitted(), "more change"));
+        }
+        return sentences;
+    }
+
+    private static Stream<SettingsChange> changesOf(PolicyPreview preview) {
+        return preview.changes() == null ? Stream.empty() : preview.changes().stream();
+    }
+
+    private static boolean isWarning(SettingsChange change, PolicyPreview preview) {
+        return change.isRisky()
+                || change.keys().stream()
+                        .anyMatch(key -> preview.keptByInherit().contains(key.key()));
     }
 
     static List<String> queues(PolicyPreview preview, ClusterState cluster) {
@@ -134,7 +185,11 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     }
 
     private static String confirmation(PolicyPreview preview) {
-        return isHarmful(preview) || preview.bytesToCopy() > LARGE_COPY_BYTES ? "Save" + buttonSuffix(preview) : "";
+        if (!isHarmful(preview) && preview.bytesToCopy() <= LARGE_COPY_BYTES) {
+            return "";
+        }
+        String suffix = buttonSuffix(preview);
+        return suffix.isEmpty() ? "Save anyway" : "Save" + suffix;
     }
 
     /** Returns a suffix for a button label, such as ", move 1 leader, drop 2 mirrors". */

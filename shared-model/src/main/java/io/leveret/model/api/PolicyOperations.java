@@ -26,6 +26,9 @@ public final class PolicyOperations {
                     "exchanges/{vhost}/{name}/policies", PolicyReport.class)
             .forward(Tag.MANAGEMENT, "Explains which policies apply to an exchange, and where each setting comes from");
 
+    /** The flag of a {@link #preview} request whose sender will give the dead-letter exchange a queue if it has none. */
+    public static final String CREATES_QUEUE = "creates_dead_letter_queue";
+
     public final Operation<List<PolicyView>> list;
     public final Operation<List<PolicyView>> listInVhost;
     public final Operation<PolicyView> get;

@@ -3,6 +3,7 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
  * @param bytesToCopy bytes of messages that mirrors would copy automatically
  * @param lessSafe queues that would have fewer in-sync replicas during or after the change
- * @param limited queues that may lose messages to a lower limit, or by dropping messages instead of refusing them
+ * @param limited queues that may lose messages to a lower limit, or by dropping messages instead of refusing them,
+ *     even if they are empty now
  * @param expiring queues that would be deleted when unused, or sooner than before
  * @param blocked queues that would nack publishes, because {@code ha-min-in-sync} exceeds their in-sync replicas
  * @param weakened mirrored queues that would confirm with fewer replicas, or promote a mirror that is not in sync
@@ -26,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param withoutMirror queues that would have no mirror, although their policy requires one
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, starting with those counted in {@code lessSafe}
+ * @param changes at most 200 groups of changes to effective settings, the risky ones first; null from a node before
+ *     release 1.3.0
+ * @param changesOmitted the number of further groups
+ * @param keptByInherit keys of other policies that would be lost, and that setting {@code inherit} would keep
  */
 public record PolicyPreview(
         int matched,
@@ -44,7 +50,57 @@ public record PolicyPreview(
         @Nullable Integer unsynchronised,
         @JsonProperty("without_mirror") int withoutMirror,
         List<PolicyTie> ties,
-        List<QueueChange> queues) {
+        List<QueueChange> queues,
+        @Nullable List<SettingsChange> changes,
+        @JsonProperty("changes_omitted") int changesOmitted,
+        @JsonProperty("kept_by_inherit") List<String> keptByInherit) {
+
+    public PolicyPreview {
+        keptByInherit = Objects.requireNonNullElse(keptByInherit, List.of()); // absent before release 1.3.0
+    }
+
+    /** Creates a preview without the changes to effective settings. */
+    @SuppressWarnings("ParameterNumber") // released signature
+    public PolicyPreview(
+            int matched,
+            int applied,
+            int leadersMoved,
+            int mirrorsAdded,
+            int mirrorsDropped,
+            long bytesToCopy,
+            int lessSafe,
+            int limited,
+            int expiring,
+            int blocked,
+            int weakened,
+            int deadLettersLost,
+            int alternatesLost,
+            @Nullable Integer unsynchronised,
+            int withoutMirror,
+            List<PolicyTie> ties,
+            List<QueueChange> queues) {
+        this(
+                matched,
+                applied,
+                leadersMoved,
+                mirrorsAdded,
+                mirrorsDropped,
+                bytesToCopy,
+                lessSafe,
+                limited,
+                expiring,
+                blocked,
+                weakened,
+                deadLettersLost,
+                alternatesLost,
+                unsynchronised,
+                withoutMirror,
+                ties,
+                queues,
+                null,
+                0,
+                List.of());
+    }
 
     /**
      * The nodes with a replica of one queue before and after the change.

@@ -1,9 +1,10 @@
 package io.leveret.model.control;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A change of effective settings that is the same for a group of queues or exchanges.
  *

@@ -5,6 +5,7 @@ import io.leveret.model.definition.PatternAnalyzer.PatternRejectedException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +34,18 @@ public final class BoundedPattern {
     private static final Optional<Boolean> FOUND = Optional.of(true);
     private static final Optional<Boolean> NOT_FOUND = Optional.of(false);
 
+    /** Matches the literal characters at the start of an expression, except one that a quantifier may follow. */
+    private static final Pattern LEADING_LITERAL =
+            Pattern.compile("\\^?((?:[\\w:/-]|\\\\[.-]){1,64})(?![*+?{(]|\\\\[QE])");
+
     private final String expression;
     private final Pattern pattern;
     private final int maxReads;
+
+    /** The text that every match starts with. Rules out most names several times faster than the engine does. */
+    private final String literal;
+
+    private final boolean isAnchored;
 
     /** The RE2 fallback, created lazily because few expressions ever need it. */
     private volatile @Nullable LinearPattern fallback;
@@ -44,6 +54,11 @@ public final class BoundedPattern {
         this.expression = expression;
         this.pattern = Pattern.compile(dialect.apply(analysis.toJavaSyntax()), Pattern.UNIX_LINES);
         this.maxReads = Math.min(MAX_READS, MAX_STEPS / analysis.idleSteps());
+        Matcher leading = LEADING_LITERAL.matcher(pattern.pattern());
+        this.literal = !pattern.pattern().contains("|") && leading.lookingAt()
+                ? leading.group(1).replace("\\", "")
+                : "";
+        this.isAnchored = pattern.pattern().startsWith("^");
     }
 
     /** Compiles an expression. Throws {@link IllegalArgumentException} if it is invalid or too expensive to match. */
@@ -74,6 +89,9 @@ public final class BoundedPattern {
     /** Like {@link #isIn}, but returns empty if java.util.regex exceeds its limit and the RE2 fallback fails too. */
     @SuppressWarnings("IllegalCatch") // java.util.regex can throw even for an expression that compiled
     public Optional<Boolean> search(String text) {
+        if (isAnchored ? !text.startsWith(literal) : !text.contains(literal)) {
+            return NOT_FOUND;
+        }
         try {
             return pattern.matcher(new ReadLimitedCharSequence(text, maxReads)).find() ? FOUND : NOT_FOUND;
         } catch (RuntimeException | StackOverflowError e) {

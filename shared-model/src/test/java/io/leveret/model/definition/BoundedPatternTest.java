@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -247,5 +248,26 @@ class BoundedPatternTest {
                         + ")"
                         + repetitions[random.nextInt(repetitions.length)];
         };
+    }
+
+    @Test
+    void theCheckOfLeadingLiteralsAgreesWithTheEngine() {
+        List<String> tokens = List.of(
+                "a", "b", "ab", "\\.", ".", "^", "$", "*", "?", "+", "{0}", "|", "(?i)", "(b)", "\\Q\\E", "\\b");
+        Random random = new Random(1);
+        for (int round = 0; round < 5_000; round++) {
+            String expression = (random.nextBoolean() ? "^" : "")
+                    + random.ints(4, 0, tokens.size()).mapToObj(tokens::get).collect(Collectors.joining());
+            if (BoundedPattern.validate(expression).isEmpty()) {
+                BoundedPattern bounded = BoundedPattern.compile(expression);
+                java.util.regex.Pattern plain =
+                        java.util.regex.Pattern.compile(new PatternAnalyzer(expression).toJavaSyntax());
+                for (String name : List.of("", "a", "b", "aB", "ab", "bab", "a.b", ".a", "abab.", "b\nab")) {
+                    assertThat(bounded.isIn(name))
+                            .as("%s in %s", expression, name)
+                            .isEqualTo(plain.matcher(name).find());
+                }
+            }
+        }
     }
 }

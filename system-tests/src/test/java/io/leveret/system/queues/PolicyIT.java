@@ -2,6 +2,7 @@ package io.leveret.system.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
@@ -135,5 +136,50 @@ class PolicyIT {
         assertThat(cli.code()).isNotZero();
         assertThat(cli.err() + cli.out()).contains("some");
         assertThat(cluster.api("GET", "/api/policies/%2F/wrong", "").status()).isEqualTo(404);
+    }
+
+    @Test
+    void theCommandLineReportsDisplacedDeduplicationAndItsRemedyKeepsIt() throws Exception {
+        String retry = "\"delayed-retry-type\":\"all\",\"delayed-retry-min\":1000}";
+        cluster.policy("unique", "^displaced", "{\"ha-mode\":\"all\",\"x-message-deduplication\":true}");
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("displaced", true, false, false, Map.of());
+            cluster.awaitInSync("displaced", 2);
+            channel.confirmSelect();
+            AMQP.BasicProperties keyed = new AMQP.BasicProperties.Builder()
+                    .headers(Map.of("x-deduplication-header", "a"))
+                    .build();
+            channel.basicPublish("", "displaced", keyed, new byte[1]);
+            channel.waitForConfirmsOrDie(60_000);
+
+            Cluster.Output dryRun =
+                    cluster.ctl(1, "set_policy", "--dry-run", "--priority=99", "top", "^displaced", "{" + retry);
+            assertThat(dryRun.out())
+                    .contains(
+                            "1 queue loses ha-mode and x-message-deduplication, which came from 'unique'.",
+                            "Add \"inherit\":true");
+
+            Cluster.Output kept =
+                    cluster.ctl(1, "set_policy", "--priority=99", "top", "^displaced", "{\"inherit\":true," + retry);
+            assertThat(kept.err()).isEmpty();
+            Awaitility.await()
+                    .until(() -> cluster.get("/api/queues/%2F/displaced")
+                            .path("policy")
+                            .asString("")
+                            .equals("top"));
+            channel.basicPublish("", "displaced", keyed, new byte[1]);
+            channel.waitForConfirmsOrDie(60_000);
+            assertThat(channel.messageCount("displaced")).isEqualTo(1);
+            cluster.awaitInSync("displaced", 2);
+        }
+
+        Cluster.Output replaced = cluster.ctl(1, "set_policy", "--priority=99", "top", "^displaced", "{" + retry);
+        assertThat(replaced.code()).isZero();
+        assertThat(replaced.err()).contains("Warning: 1 queue loses ha-mode and x-message-deduplication");
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(cluster.get("/api/timeline?kind=policy&name=top")
+                                .findValues("before"))
+                        .anyMatch(old -> old.path("definition").has("inherit")));
     }
 }

@@ -34,6 +34,7 @@ class PolicyPageIT {
             followTheGuide(operator, cluster);
             tryChangesThatLoseSomething(operator);
             deleteAndUndo(operator, cluster);
+            keepTheExistingSettings(operator, cluster);
             assertThat(channel.messageCount(QUEUE)).isEqualTo(200);
         }
     }
@@ -72,7 +73,7 @@ class PolicyPageIT {
     private static void deleteAndUndo(Operator operator, Cluster cluster) throws IOException {
         operator.opens("/policies?name=ha-all");
         operator.clicks("Delete");
-        operator.reads("main", "Delete policy ha-all?", "2 mirrors would be dropped", QUEUE);
+        operator.reads("main", "Delete policy ha-all?", "2 mirrors would be dropped", "1 queue loses ha-mode", QUEUE);
         operator.picture("policy-question");
         awaitMirrors(cluster, 2);
         operator.clicks("Delete policy, drop 2 mirrors");
@@ -84,6 +85,28 @@ class PolicyPageIT {
         awaitMirrors(cluster, 2);
         operator.opens("/history");
         operator.reads("main", "delete policy ha-all", "save policy ha-all");
+    }
+
+    private static void keepTheExistingSettings(Operator operator, Cluster cluster) throws IOException {
+        operator.opens("/policies");
+        operator.unfolds("Add / update a policy");
+        operator.enters("Name", "lazy");
+        operator.enters("Pattern", "^ha\\.");
+        operator.enters("Priority", "5");
+        operator.enters("Key 1", "queue-mode");
+        operator.enters("Value 1", "lazy");
+        operator.clicks("Add policy");
+        operator.reads("button[autofocus]", "Keep the existing settings");
+        operator.reads("#policy-preview", "1 queue loses ha-mode, which came from 'ha-all'", "gains queue-mode");
+        operator.picture("policy-keep");
+        operator.clicks("Keep the existing settings");
+        operator.reads(".banner.ok", "lazy is saved");
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(cluster.get("/api/queues/%2F/" + QUEUE)
+                                .path("effective_policy_definition")
+                                .propertyNames())
+                        .contains("ha-mode", "queue-mode"));
+        awaitMirrors(cluster, 2);
     }
 
     private static void awaitMirrors(Cluster cluster, int count) {

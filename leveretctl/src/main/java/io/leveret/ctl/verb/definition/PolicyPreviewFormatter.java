@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb.definition;
 
 import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.model.control.SettingsChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,8 @@ final class PolicyPreviewFormatter {
 
     private PolicyPreviewFormatter() {}
 
-    /** Returns warnings about effects on mirrors that the operator may not expect. */
-    static List<String> warnings(JsonNode preview) {
+    /** Returns warnings about effects on mirrors and settings that the operator may not expect. */
+    static List<String> warnings(JsonNode preview, String policy) {
         List<String> warnings = new ArrayList<>();
         for (Map.Entry<String, String> entry : WARNINGS) {
             long count = preview.path(entry.getKey()).asLong(0);
@@ -41,7 +42,29 @@ final class PolicyPreviewFormatter {
                 warnings.add(entry.getValue().formatted(count + (count == 1 ? " queue" : " queues")));
             }
         }
+        for (JsonNode change : preview.path("changes")) {
+            // The operator has just typed the policy's own keys, but not those of a policy that it uncovers.
+            boolean isRequested = change.at("/keys/0/new_policy").asString("").equals(policy)
+                    && change.path("effect").asString("").equals(SettingsChange.GAINED);
+            if (change.path("risky").asBoolean(false) && !isRequested) {
+                warnings.add(sentence(change));
+            }
+        }
+        warnings.addAll(remedy(preview));
         return warnings;
+    }
+
+    private static String sentence(JsonNode change) {
+        return ValueFormatter.toPlainText(change.path("sentence")) + ".";
+    }
+
+    private static List<String> remedy(JsonNode preview) {
+        List<String> keys = preview.path("kept_by_inherit").values().stream()
+                .map(JsonNode::asString)
+                .toList();
+        return keys.isEmpty()
+                ? List.of()
+                : List.of("Add \"inherit\":true to the definition to keep " + String.join(", ", keys) + ".");
     }
 
     static String format(JsonNode preview) {
@@ -55,6 +78,11 @@ final class PolicyPreviewFormatter {
                 lines.add(entry.getValue() + ": " + count);
             }
         }
+        preview.path("changes").forEach(change -> lines.add(sentence(change)));
+        if (preview.path("changes_omitted").asInt(0) > 0) {
+            lines.add("Further changes of settings: " + preview.path("changes_omitted"));
+        }
+        lines.addAll(remedy(preview));
         preview.path("ties")
                 .forEach(tie -> lines.add("Policy of equal priority on the same queues: "
                         + ValueFormatter.toPlainText(tie.path("with"))));

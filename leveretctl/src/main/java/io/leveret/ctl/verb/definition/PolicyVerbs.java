@@ -154,7 +154,7 @@ public final class PolicyVerbs {
             call.printInfo("Dry run: nothing was changed.");
             call.printResult(PolicyPreviewFormatter.format(result), result);
         } else if (preview != null) {
-            PolicyPreviewFormatter.warnings(preview.body()).forEach(call::warn);
+            PolicyPreviewFormatter.warnings(preview.body(), call.arg(0)).forEach(call::warn);
         }
     }
 

@@ -137,4 +137,15 @@ class PolicyVerbsTest extends CtlTest {
                 .contains("/nonexistent")
                 .doesNotContain("timed out");
     }
+
+    @Test
+    void warnsOfALimitOnlyIfAnotherPolicyAddsIt() {
+        answers.put("PUT /policies/%2F/ttl", "204");
+        answers.put("PUT /policies/%2F/other", "204");
+        answers.put("POST /policies/preview", """
+                200 {"changes":[{"effect":"gained","risky":true,"keys":[{"new_policy":"ttl"}],"sentence":"A TTL"}]}""");
+
+        assertThat(run("set_policy", "-q", "ttl", "q", "{}")).isEqualTo(new Run(0, "", ""));
+        assertThat(run("set_policy", "-q", "other", "q", "{}")).isEqualTo(new Run(0, "", "Warning: A TTL.\n"));
+    }
 }

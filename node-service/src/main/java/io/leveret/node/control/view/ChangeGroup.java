@@ -1,15 +1,15 @@
 package io.leveret.node.control.view;
 
-import java.util.List;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.SettingsChange;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.leveret.model.definition.PolicyPrecedence;
-import io.leveret.model.definition.PolicyKey;
-import java.util.Locale;
-import java.util.function.Function;
 import io.leveret.model.control.SettingsChange.KeyChange;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.PolicyPrecedence;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the queues or exchanges of one {@link SettingsChange} have in common. Immutable.
@@ -22,7 +22,8 @@ record ChangeGroup(String kind, String effect, List<KeyChange> keys, boolean isR
 
     SettingsChange toChange(VhostName vhost, List<String> names) {
         List<String> listed = names.stream().limit(MAX_NAMES).toList();
-        return new SettingsChange(vhost.value(), kind, effect, names.size(), listed, keys, isRisky, describe(names.size()));
+        return new SettingsChange(
+                vhost.value(), kind, effect, names.size(), listed, keys, isRisky, describe(names.size()));
     }
 
     private String describe(int count) {
@@ -32,14 +33,29 @@ record ChangeGroup(String kind, String effect, List<KeyChange> keys, boolean isR
         }
         String ending = count == 1 ? "s " : " ";
         KeyChange first = keys.get(0);
-        return subject + switch (effect) {
-            case SettingsChange.LOST -> "lose" + ending + join(KeyChange::key) + ", which came from " + source(first.oldPolicy());
-            case SettingsChange.GAINED -> "gain" + ending + join(key -> key.key() + " = " + format(key.after()))
-                    + " from " + source(first.newPolicy());
-            default -> "change" + ending
-                    + join(key -> key.key() + " from " + format(key.before()) + " to " + format(key.after()))
-                    + ", set by " + source(first.newPolicy());
-        } + (isRisky && keys.stream().anyMatch(ChangeGroup::lowersLimit) ? ", which can discard messages" : "");
+        String action = switch (effect) {
+            case SettingsChange.LOST ->
+                "lose" + ending + join(KeyChange::key) + ", which came from " + source(first.oldPolicy());
+            case SettingsChange.GAINED ->
+                "gain" + ending + join(key -> key.key() + " = " + format(key.after())) + " from "
+                        + source(first.newPolicy());
+            default ->
+                "change" + ending
+                        + join(key -> key.key() + " from " + format(key.before()) + " to " + format(key.after()))
+                        + ", set by " + source(first.newPolicy());
+        };
+        return subject + action + (isRisky ? consequence() : "");
+    }
+
+    private String consequence() {
+        List<String> lowered = keys.stream()
+                .filter(ChangeGroup::lowersLimit)
+                .map(KeyChange::key)
+                .toList();
+        if (lowered.contains(PolicyKey.EXPIRES.key())) {
+            return ", which deletes unused queues with their messages";
+        }
+        return lowered.isEmpty() ? "" : ", so messages over the limit are not kept";
     }
 
     private static boolean lowersLimit(KeyChange change) {
@@ -48,7 +64,9 @@ record ChangeGroup(String kind, String effect, List<KeyChange> keys, boolean isR
                 && key.has(PolicyKey.Trait.LOWER_WINS)
                 && change.after() instanceof Long limit
                 && PolicyPrecedence.limit(key.key(), limit)
-                        < (change.before() instanceof Long old ? PolicyPrecedence.limit(key.key(), old) : Long.MAX_VALUE);
+                        < (change.before() instanceof Long old
+                                ? PolicyPrecedence.limit(key.key(), old)
+                                : Long.MAX_VALUE);
     }
 
     private String join(Function<KeyChange, String> formatter) {

@@ -1,42 +1,43 @@
 package io.leveret.node.control.view;
 
-import java.util.Set;
-import java.util.List;
-import java.util.HashMap;
-import java.util.ArrayDeque;
-import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.exchange.RouteDependency;
-import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.QueueDefinition;
-import java.util.Map;
-import io.leveret.node.broker.deadletter.DeadLetterTarget;
-import io.leveret.node.broker.exchange.RoutingInput;
-import io.leveret.node.broker.exchange.MessageRouter;
-import io.leveret.node.broker.definitions.PolicyMatcher;
-import java.util.HashSet;
-import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.model.VhostName;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.Deque;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.deadletter.DeadLetterTarget;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.exchange.Exchange;
+import io.leveret.node.broker.exchange.MessageRouter;
+import io.leveret.node.broker.exchange.RouteDependency;
+import io.leveret.node.broker.exchange.RoutingInput;
 import io.leveret.node.broker.message.MessageProperties;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether the dead letters of a vhost's queues would reach another queue. Where the route depends on the
  * message, any binding is assumed to match. Deterministic. Not thread-safe.
  */
 final class DeadLetterCheck {
-    /** Stands for a queue that the message selects. No queue has an empty name. */
+    /** Stands for a queue that is not known yet. No queue has an empty name. */
     private static final String ANY_QUEUE = "";
 
     private final DefinitionsImage image;
     private final VhostName vhost;
     private final PolicyMatcher policies;
+    private final String plannedExchange;
     private final Map<String, Optional<Exchange>> exchanges = new HashMap<>();
 
     /** Holds at most two queues per target, which suffices to find one besides the source. */
@@ -44,10 +45,11 @@ final class DeadLetterCheck {
 
     private final Map<String, List<String>> reachable = new HashMap<>();
 
-    DeadLetterCheck(DefinitionsImage image, VhostName vhost, PolicyMatcher policies) {
+    DeadLetterCheck(DefinitionsImage image, VhostName vhost, PolicyMatcher policies, String plannedExchange) {
         this.image = image;
         this.vhost = vhost;
         this.policies = policies;
+        this.plannedExchange = plannedExchange;
     }
 
     /** Returns why the queue's dead letters would reach no other queue, or null if they would or none are expected. */
@@ -63,7 +65,9 @@ final class DeadLetterCheck {
         }
         List<String> queues = routes.computeIfAbsent(target, this::route);
         if (!queues.isEmpty()) {
-            return queues.equals(List.of(queue.name().value())) ? "dead letters return to the queue that they left" : null;
+            return queues.equals(List.of(queue.name().value()))
+                    ? "dead letters return to the queue that they left"
+                    : null;
         } else if (target.exchange().isEmpty()) {
             return "queue '" + target.routingKey() + "' does not exist";
         }
@@ -77,6 +81,11 @@ final class DeadLetterCheck {
             return existing(Set.of(key));
         }
         Exchange start = exchange(target.exchange());
+        if (target.exchange().equals(plannedExchange)
+                && (start == null
+                        || image.bindingsFrom(start.definition().name()).isEmpty())) {
+            return List.of(ANY_QUEUE);
+        }
         if (key != null && start != null) {
             RoutingInput input = new RoutingInput(List.of(key), Map.of(), MessageProperties.of(MessageProperties.NONE));
             MessageRouter.Result result = MessageRouter.route(start, input, this::exchange);
@@ -102,7 +111,10 @@ final class DeadLetterCheck {
             } else if (next.name().isEmpty()) {
                 queues.add(ANY_QUEUE);
             } else {
-                graph.outgoing(next).stream().map(RoutingGraph.Hop::to).filter(visited::add).forEach(pending::add);
+                graph.outgoing(next).stream()
+                        .map(RoutingGraph.Hop::to)
+                        .filter(visited::add)
+                        .forEach(pending::add);
             }
         }
         return queues;
@@ -110,12 +122,16 @@ final class DeadLetterCheck {
 
     private @Nullable Exchange exchange(String name) {
         return exchanges
-                .computeIfAbsent(name, key -> Optional.ofNullable(image.exchanges(vhost).get(name)).map(this::withBindings))
+                .computeIfAbsent(
+                        name,
+                        key -> Optional.ofNullable(image.exchanges(vhost).get(name))
+                                .map(this::withBindings))
                 .orElse(null);
     }
 
     private Exchange withBindings(ExchangeDefinition exchange) {
-        EffectiveSettings settings = EffectiveSettings.of(exchange, policies.forExchange(exchange.name().value()));
+        EffectiveSettings settings = EffectiveSettings.of(
+                exchange, policies.forExchange(exchange.name().value()));
         String alternate = settings.values().get(PolicyKey.ALTERNATE_EXCHANGE) instanceof String name ? name : null;
         return new Exchange(exchange, alternate, image.bindingsFrom(exchange.name()));
     }

@@ -1,17 +1,17 @@
 package io.leveret.node.control.view;
 
-import java.util.List;
+import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKey;
-import java.util.Map;
-import io.leveret.model.definition.QueueDefinition;
-import java.util.EnumMap;
-import io.leveret.node.broker.definitions.EffectivePolicy;
-import org.jspecify.annotations.Nullable;
-import io.leveret.model.definition.PolicyPrecedence;
-import java.util.function.Function;
-import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKey.Trait;
+import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The policy keys that apply to a queue or exchange, after its arguments have been considered. Deterministic.
@@ -23,7 +23,8 @@ record EffectiveSettings(Map<PolicyKey, Object> values, Map<PolicyKey, String> s
             key -> key != PolicyKey.INHERIT && !key.has(Trait.ARGUMENT_ONLY) && key.ignoredReason() == null);
 
     static EffectiveSettings of(QueueDefinition queue, EffectivePolicy policy) {
-        return collect(policy, key -> applies(key, queue, policy) ? value(key, queue.arguments(), policy.definition()) : null);
+        return collect(
+                policy, key -> applies(key, queue, policy) ? value(key, queue.arguments(), policy.definition()) : null);
     }
 
     static EffectiveSettings of(ExchangeDefinition exchange, EffectivePolicy policy) {
@@ -106,10 +107,11 @@ record EffectiveSettings(Map<PolicyKey, Object> values, Map<PolicyKey, String> s
             case HA_PROMOTE_ON_SHUTDOWN -> rank(!"always".equals(value));
             case HA_REPLACE_LOST -> rank(!Boolean.FALSE.equals(value));
             case HA_KEEP_UNACKED, MESSAGE_DEDUPLICATION -> rank(Boolean.TRUE.equals(value));
-            case DEAD_LETTER_STRATEGY -> rank("at-least-once".equals(value));
+            case DEAD_LETTER_STRATEGY -> rank(isAtLeastOnce());
             case OVERFLOW -> rank(!dropsHead());
-            // Retries that end in a dead-letter exchange lose nothing. SettingsDiff checks where it routes to.
-            case DELIVERY_LIMIT -> values.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE) ? rank(true) : Long.valueOf(limit(key));
+            case MAX_LENGTH, MAX_LENGTH_BYTES -> dropsHead() ? Long.valueOf(limit(key)) : rank(true);
+            // Retries that end in reliable dead-lettering lose nothing. SettingsDiff checks where it routes to.
+            case DELIVERY_LIMIT -> isAtLeastOnce() ? rank(true) : Long.valueOf(limit(key));
             default -> key.has(Trait.DISCARDS) && key.has(Trait.LOWER_WINS) ? Long.valueOf(limit(key)) : null;
         };
     }
@@ -129,5 +131,10 @@ record EffectiveSettings(Map<PolicyKey, Object> values, Map<PolicyKey, String> s
     private boolean dropsHead() {
         return values.getOrDefault(PolicyKey.OVERFLOW, "drop-head").equals("drop-head")
                 && (values.containsKey(PolicyKey.MAX_LENGTH) || values.containsKey(PolicyKey.MAX_LENGTH_BYTES));
+    }
+
+    private boolean isAtLeastOnce() {
+        return values.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE)
+                && "at-least-once".equals(values.get(PolicyKey.DEAD_LETTER_STRATEGY));
     }
 }

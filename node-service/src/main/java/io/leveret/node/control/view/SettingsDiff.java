@@ -1,26 +1,25 @@
 package io.leveret.node.control.view;
 
-import java.util.Set;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import io.leveret.model.definition.PolicyKey;
-import java.util.Map;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.model.control.SettingsChange;
-import io.leveret.node.broker.definitions.EffectivePolicy;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import io.leveret.node.broker.definitions.PolicyMatcher;
-import java.util.List;
-import java.util.HashMap;
-import io.leveret.model.definition.ExchangeDefinition;
-import java.util.Comparator;
-import java.util.EnumSet;
 import io.leveret.model.VhostName;
-import java.util.Objects;
-import io.leveret.model.definition.QueueType;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.SettingsChange.KeyChange;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The difference between the effective settings of queues and exchanges in two versions of the definitions. It covers
@@ -30,13 +29,15 @@ import io.leveret.model.control.SettingsChange.KeyChange;
 public final class SettingsDiff {
     private static final List<String> EFFECTS =
             List.of(SettingsChange.LOST, SettingsChange.UNROUTABLE, SettingsChange.CHANGED, SettingsChange.GAINED);
-    private static final Comparator<SettingsChange> ORDER = Comparator.comparing((SettingsChange change) -> !change.isRisky())
+    private static final Comparator<SettingsChange> ORDER = Comparator.comparing(
+                    (SettingsChange change) -> !change.isRisky())
             .thenComparingInt(change -> EFFECTS.indexOf(change.effect()))
             .thenComparingInt(change -> -change.count());
 
     private final VhostName vhost;
+    private final String plannedExchange;
     private final Map<ChangeGroup, List<String>> namesByGroup = new LinkedHashMap<>();
-    private final Map<Set<PolicyKey>, Integer> countsByRiskyKeys = new HashMap<>();
+    private final Map<List<KeyChange>, Integer> countsByRiskyKeys = new HashMap<>();
 
     /** Everything that determines a queue's settings. Queues with equal inputs are compared only once. */
     private record Inputs(QueueType type, Map<String, Object> arguments, EffectivePolicy policy) {
@@ -47,10 +48,11 @@ public final class SettingsDiff {
 
     /** @param groups the name lists of the groups that an object with these settings belongs to */
     private record Comparison(
-            EffectiveSettings before, EffectiveSettings after, List<List<String>> groups, Set<PolicyKey> riskyKeys) {}
+            EffectiveSettings before, EffectiveSettings after, List<List<String>> groups, List<KeyChange> riskyKeys) {}
 
-    private SettingsDiff(VhostName vhost) {
+    private SettingsDiff(VhostName vhost, String plannedExchange) {
         this.vhost = vhost;
+        this.plannedExchange = plannedExchange;
     }
 
     /** Returns the {@link #changes} of all vhosts, ordered by vhost. */
@@ -62,7 +64,13 @@ public final class SettingsDiff {
 
     /** Compares one vhost, which need not exist in {@code before}. */
     public static SettingsDiff of(DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
-        SettingsDiff diff = new SettingsDiff(vhost);
+        return of(before, after, vhost, "");
+    }
+
+    /** @param plannedExchange an exchange that the caller will create and bind unless it has bindings; may be empty */
+    public static SettingsDiff of(
+            DefinitionsImage before, DefinitionsImage after, VhostName vhost, String plannedExchange) {
+        SettingsDiff diff = new SettingsDiff(vhost, plannedExchange);
         PolicyMatcher oldPolicies = matcher(before, vhost);
         PolicyMatcher newPolicies = matcher(after, vhost);
         diff.addQueues(before, after, oldPolicies, newPolicies);
@@ -85,21 +93,33 @@ public final class SettingsDiff {
                 .toList();
     }
 
-    /** Counts the queues and exchanges with a risky change of any of these keys. */
-    public int countAtRisk(PolicyKey... keys) {
+    /** Counts the queues and exchanges with a risky change that matches the filter. */
+    public int countAtRisk(Predicate<KeyChange> filter) {
         return countsByRiskyKeys.entrySet().stream()
-                .filter(entry -> !Collections.disjoint(entry.getKey(), List.of(keys)))
+                .filter(entry -> entry.getKey().stream().anyMatch(filter))
                 .mapToInt(Map.Entry::getValue)
                 .sum();
     }
 
-    private static PolicyMatcher matcher(DefinitionsImage image, VhostName vhost) {
-        return new PolicyMatcher(image.policies(vhost).values(), image.operatorPolicies(vhost).values());
+    /** Counts, by key, the objects that lose a value of another policy without getting one from this policy. */
+    public Map<String, Integer> countDisplacedBy(String policy) {
+        Map<String, Integer> counts = new TreeMap<>();
+        namesByGroup.forEach((group, names) -> group.keys().stream()
+                .filter(key ->
+                        key.oldPolicy() != null && !policy.equals(key.oldPolicy()) && !policy.equals(key.newPolicy()))
+                .forEach(key -> counts.merge(key.key(), names.size(), Integer::sum)));
+        return counts;
     }
 
-    private void addQueues(DefinitionsImage before, DefinitionsImage after, PolicyMatcher oldPolicies, PolicyMatcher newPolicies) {
-        DeadLetterCheck oldRoutes = new DeadLetterCheck(before, vhost, oldPolicies);
-        DeadLetterCheck newRoutes = new DeadLetterCheck(after, vhost, newPolicies);
+    private static PolicyMatcher matcher(DefinitionsImage image, VhostName vhost) {
+        return new PolicyMatcher(
+                image.policies(vhost).values(), image.operatorPolicies(vhost).values());
+    }
+
+    private void addQueues(
+            DefinitionsImage before, DefinitionsImage after, PolicyMatcher oldPolicies, PolicyMatcher newPolicies) {
+        DeadLetterCheck oldRoutes = new DeadLetterCheck(before, vhost, oldPolicies, "");
+        DeadLetterCheck newRoutes = new DeadLetterCheck(after, vhost, newPolicies, plannedExchange);
         Map<List<Inputs>, Comparison> comparisons = new HashMap<>();
         after.allQueues(vhost).forEach((name, queue) -> {
             QueueDefinition existing = before.queue(queue.name());
@@ -108,15 +128,20 @@ public final class SettingsDiff {
             EffectivePolicy oldPolicy = existing == null ? policy : oldPolicies.forQueue(old);
             Comparison comparison = comparisons.computeIfAbsent(
                     List.of(new Inputs(old, oldPolicy), new Inputs(queue, policy)),
-                    inputs -> compare(SettingsChange.QUEUE, EffectiveSettings.of(old, oldPolicy), EffectiveSettings.of(queue, policy)));
+                    inputs -> compare(
+                            SettingsChange.QUEUE,
+                            EffectiveSettings.of(old, oldPolicy),
+                            EffectiveSettings.of(queue, policy)));
             add(name, comparison);
             String problem = newRoutes.findProblem(queue, policy, comparison.after);
             // An old problem is reported again only if the change sends more messages that way.
             if (problem != null
                     && (existing == null
-                            || comparison.after.limit(PolicyKey.DELIVERY_LIMIT) < comparison.before.limit(PolicyKey.DELIVERY_LIMIT)
+                            || comparison.after.limit(PolicyKey.DELIVERY_LIMIT)
+                                    < comparison.before.limit(PolicyKey.DELIVERY_LIMIT)
                             || !problem.equals(oldRoutes.findProblem(old, oldPolicy, comparison.before)))) {
-                namesOf(new ChangeGroup(SettingsChange.QUEUE, SettingsChange.UNROUTABLE, List.of(), true, problem)).add(name);
+                namesOf(new ChangeGroup(SettingsChange.QUEUE, SettingsChange.UNROUTABLE, List.of(), true, problem))
+                        .add(name);
             }
         });
     }
@@ -127,26 +152,32 @@ public final class SettingsDiff {
     }
 
     private Comparison compare(String kind, EffectiveSettings before, EffectiveSettings after) {
-        record Cause(String effect, @Nullable String oldPolicy, @Nullable String newPolicy) {}
+        record Cause(
+                String effect,
+                @Nullable String oldPolicy,
+                @Nullable String newPolicy) {}
         Map<Cause, List<KeyChange>> byCause = new LinkedHashMap<>();
-        Set<PolicyKey> riskyKeys = EnumSet.noneOf(PolicyKey.class);
+        List<KeyChange> riskyKeys = new ArrayList<>();
         for (PolicyKey key : EffectiveSettings.KEYS) {
             Object oldValue = before.values().get(key);
             Object newValue = after.values().get(key);
             if (Objects.equals(oldValue, newValue)) {
                 continue;
             }
-            String effect = oldValue == null ? SettingsChange.GAINED : newValue == null ? SettingsChange.LOST : SettingsChange.CHANGED;
-            Cause cause = new Cause(effect, before.sources().get(key), after.sources().get(key));
-            byCause.computeIfAbsent(cause, ignored -> new ArrayList<>())
-                    .add(new KeyChange(key.key(), oldValue, newValue, cause.oldPolicy, cause.newPolicy));
+            String effect = oldValue == null
+                    ? SettingsChange.GAINED
+                    : newValue == null ? SettingsChange.LOST : SettingsChange.CHANGED;
+            Cause cause =
+                    new Cause(effect, before.sources().get(key), after.sources().get(key));
+            KeyChange change = new KeyChange(key.key(), oldValue, newValue, cause.oldPolicy, cause.newPolicy);
+            byCause.computeIfAbsent(cause, ignored -> new ArrayList<>()).add(change);
             if (after.isRiskierThan(before, key)) {
-                riskyKeys.add(key);
+                riskyKeys.add(change);
             }
         }
         List<List<String>> groups = new ArrayList<>();
         byCause.forEach((cause, keys) -> {
-            boolean isRisky = keys.stream().anyMatch(change -> riskyKeys.contains(PolicyKey.of(change.key())));
+            boolean isRisky = keys.stream().anyMatch(riskyKeys::contains);
             groups.add(namesOf(new ChangeGroup(kind, cause.effect, List.copyOf(keys), isRisky, "")));
         });
         return new Comparison(before, after, groups, riskyKeys);

@@ -3,12 +3,15 @@ package io.leveret.node.control.resource;
 import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +29,8 @@ class PolicyPreviewTest {
     @BeforeAll
     static void start() throws Exception {
         node = new ControlFixture(directory);
+        PolicyKey.matching(key -> key.has(PolicyKey.Trait.REQUIRES_FLAG))
+                .forEach(key -> node.define(new DefinitionChange.SetFeatureFlag(key.featureFlag(), true)));
     }
 
     @AfterAll
@@ -43,7 +48,11 @@ class PolicyPreviewTest {
                     | 'ha-mode':'all' | 'ha-mode':'all','ha-min-in-sync':2 | blocked
                     | 'ha-mode':'all','ha-promote-on-failure':'when-synced' | 'ha-mode':'all' | weakened
                     | 'ha-mode':'all' | 'expires':60000 | expiring
-                    | 'expires':600000 | 'expires':900000,'max-length':5 |
+                    | 'expires':600000 | 'expires':900000,'max-length':5 | limited
+                    | 'expires':600000 | 'expires':900000,'consumer-timeout':5 |
+                    | 'dead-letter-exchange':'d' | 'dead-letter-exchange':'e' |
+                    | 'ha-mode':'all' | 'delayed-retry-type':'disabled','delivery-limit':3 | limited
+                    | 'delayed-retry-type':'disabled','delivery-limit':3 | 'ha-mode':'all' |
                     """)
     void thePreviewCountsTheHarm(String arguments, String present, String next, String harm) {
         String name = UUID.randomUUID().toString();
@@ -59,6 +68,33 @@ class PolicyPreviewTest {
         for (String each : HARMS) {
             assertThat(preview).contains("\"" + each + "\":" + (each.equals(harm) ? 1 : 0));
         }
+    }
+
+    @Test
+    void offersInheritOnlyForKeysThatItWouldKeep() {
+        expect(201, ask("PUT", "/queues/%2F/kept", ""));
+        expect(
+                201,
+                ask(
+                        "PUT",
+                        "/policies/%2F/kept",
+                        "'pattern':'kept','definition':{'ha-mode':'exactly','ha-params':2,'max-length':5}"));
+        String draft = "'vhost':'/','pattern':'kept','priority':1,'definition':{'ha-mode':'all'},'name':";
+
+        expect(200, "\"kept_by_inherit\":[\"max-length\"]", ask("POST", "/policies/preview", draft + "'other'"));
+        expect(200, "\"kept_by_inherit\":[]", ask("POST", "/policies/preview", draft + "'kept'"));
+    }
+
+    @Test
+    void deadLettersMayGoToAQueueThatTheCallerWillDeclare() {
+        expect(201, ask("PUT", "/queues/%2F/source", ""));
+        String draft = "'vhost':'/','name':'p','pattern':'source','definition':{'dead-letter-exchange':'target'}";
+
+        expect(200, "exchange 'target' does not exist", ask("POST", "/policies/preview", draft));
+        assertThat(ask("POST", "/policies/preview", draft + ",'creates_dead_letter_queue':true")
+                        .body())
+                .contains("gained")
+                .doesNotContain("unroutable");
     }
 
     private static ControlFixture.Reply ask(String method, String path, String fields) {

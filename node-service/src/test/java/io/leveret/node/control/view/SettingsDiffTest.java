@@ -1,25 +1,25 @@
 package io.leveret.node.control.view;
 
-import java.util.List;
-import io.leveret.model.QueueName;
-import io.leveret.model.definition.ApplyTo;
-import org.junit.jupiter.api.Test;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import java.util.Map;
-import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.model.ExchangeName;
-import org.junit.jupiter.api.BeforeEach;
-import io.leveret.model.control.SettingsChange;
-import io.leveret.model.definition.VhostDefinition;
-import io.leveret.model.VhostName;
-import io.leveret.model.definition.PolicyDefinition;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.leveret.model.definition.BindingDefinition;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.SettingsChange;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.control.http.Json;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 class SettingsDiffTest {
@@ -65,6 +65,7 @@ class SettingsDiffTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'max-length':5 | 'max-length':4 | true
             'max-length':5 | 'max-length':6 | false
+            'max-length':5 | 'max-length':4,'overflow':'reject-publish' | false
             'max-length':5 | 'consumer-timeout':5 | false
             'queue-mode':'lazy' | 'message-ttl':5 | true
             'ha-mode':'exactly','ha-params':2 | 'ha-mode':'all','ha-sync-mode':'automatic' | false
@@ -94,9 +95,12 @@ class SettingsDiffTest {
     void checksThatDeadLettersReachAQueue(String exchange, String key, String problem) {
         bindDeadLetterQueue();
 
-        List<SettingsChange> changes = put("retry", 0, RETRY + ",'delivery-limit':5"
-                + (exchange == null ? "" : ",'dead-letter-exchange':'" + exchange + "'")
-                + (key == null ? "" : ",'dead-letter-routing-key':'" + key + "'"));
+        List<SettingsChange> changes = put(
+                "retry",
+                0,
+                RETRY + ",'delivery-limit':5,'dead-letter-strategy':'at-least-once'"
+                        + (exchange == null ? "" : ",'dead-letter-exchange':'" + exchange + "'")
+                        + (key == null ? "" : ",'dead-letter-routing-key':'" + key + "'"));
 
         if (problem == null) {
             assertThat(changes).isNotEmpty().noneMatch(SettingsChange::isRisky);
@@ -111,9 +115,13 @@ class SettingsDiffTest {
         DefinitionsImage unbound = image;
         bindDeadLetterQueue();
 
-        assertThat(SettingsDiff.between(image, unbound)).map(SettingsChange::effect).containsExactly("unroutable");
+        assertThat(SettingsDiff.between(image, unbound))
+                .map(SettingsChange::effect)
+                .containsExactly("unroutable");
         assertThat(SettingsDiff.between(unbound, unbound)).isEmpty();
-        assertThat(SettingsDiff.between(DefinitionsImage.EMPTY, unbound)).map(SettingsChange::effect).containsExactly("unroutable");
+        assertThat(SettingsDiff.between(DefinitionsImage.EMPTY, unbound))
+                .map(SettingsChange::effect)
+                .containsExactly("unroutable");
     }
 
     @Test
@@ -134,7 +142,8 @@ class SettingsDiffTest {
     }
 
     private List<SettingsChange> put(String name, int priority, String keys) {
-        return apply(new DefinitionChange.PutPolicy(new PolicyDefinition(VHOST, name, "^q", ApplyTo.ALL, priority, parse(keys))));
+        return apply(new DefinitionChange.PutPolicy(
+                new PolicyDefinition(VHOST, name, "^q", ApplyTo.ALL, priority, parse(keys))));
     }
 
     private List<SettingsChange> apply(DefinitionChange change) {

@@ -7,20 +7,22 @@ import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
 import io.leveret.model.control.QueueValues;
-import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.safety.PolicyForecast;
 import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.cluster.safety.SafetyAnalysis;
 import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.SettingsDiff;
 import io.leveret.node.metrics.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PolicyEffects {
     private static final int MAX_LISTED_QUEUES = 100;
+    private static final int MAX_LISTED_CHANGES = 200;
 
     /** Above this many queues, cached statistics are used, because the UI requests previews as the user types. */
     private static final int MAX_QUEUES_FOR_LIVE_STATS = 5_000;
@@ -38,12 +41,7 @@ final class PolicyEffects {
     private int mirrorsAdded;
     private int mirrorsDropped;
     private int lessSafeQueues;
-    private int limitedQueues;
-    private int expiringQueues;
     private int blockedQueues;
-    private int weakenedQueues;
-    private int deadLettersLost;
-    private int alternatesLost;
     private int unsynchronisedQueues;
     private int unmirroredQueues;
     private long bytesToCopy;
@@ -88,7 +86,13 @@ final class PolicyEffects {
     private record Change(QueueCondition current, QueueCondition next) {}
 
     /** Previews a policy change from the cluster metadata before and after it. {@code usage} describes that policy. */
-    static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
+    static PolicyPreview of(
+            ClusterView cluster,
+            ClusterImage before,
+            ClusterImage after,
+            PolicyUsage usage,
+            SettingsDiff diff,
+            List<String> keptByInherit) {
         VhostName vhost = new VhostName(usage.vhost());
         SafetyAnalysis current = new SafetyAnalysis(before);
         SafetyAnalysis next = new SafetyAnalysis(after);
@@ -105,28 +109,13 @@ final class PolicyEffects {
                         .toList());
         PolicyEffects effects = new PolicyEffects();
         changed.forEach(change -> effects.add(change, sizes.of(change.current().placement())));
-        PolicyMatcher oldPolicies = ClusterView.policyMatcher(before, vhost);
-        PolicyMatcher newPolicies = ClusterView.policyMatcher(after, vhost);
-        for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
-            effects.alternatesLost +=
-                    hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
-        }
-        return effects.preview(usage);
+        return effects.preview(usage, diff, keptByInherit);
     }
 
-    /** Counts the effects on one queue. If {@code knownSize} is null (no response), assumes the queue is huge. */
+    /** Counts the effects on one queue. If {@code knownSize} is null (no response), assumes it has messages. */
     private void add(Change change, @Nullable QueueSize knownSize) {
-        QueueSize size = knownSize == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : knownSize;
-        PolicyImpact impact = PolicyImpact.of(
-                change.current().definition(),
-                change.current().policy(),
-                change.next().policy());
-        limitedQueues += impact.mayDropMessages(size.messages(), size.bytes()) || impact.switchesToDropHead() ? 1 : 0;
-        expiringQueues += impact.expiresSooner() ? 1 : 0;
-        weakenedQueues += impact.weakensMirroring() ? 1 : 0;
-        deadLettersLost += impact.losesDeadLetters() ? 1 : 0;
-
-        PolicyForecast forecast = PolicyForecast.of(change.current(), change.next(), size.messages() == 0);
+        boolean isEmpty = knownSize != null && knownSize.messages() == 0;
+        PolicyForecast forecast = PolicyForecast.of(change.current(), change.next(), isEmpty);
         blockedQueues += forecast.startsNacking() ? 1 : 0;
         unsynchronisedQueues += forecast.staysUnsynchronised() ? 1 : 0;
         unmirroredQueues += forecast.lacksMirror() ? 1 : 0;
@@ -135,12 +124,6 @@ final class PolicyEffects {
                 change.current().placement(),
                 forecast.target(),
                 change.next().policy().policy());
-    }
-
-    private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
-        return exchange.arguments().containsKey(PolicyKey.ALTERNATE_EXCHANGE.key())
-                || policies.forExchange(exchange.name().value()).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key())
-                        != null;
     }
 
     private void addMoves(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
@@ -173,7 +156,9 @@ final class PolicyEffects {
         return nodes.stream().map(NodeName::value).toList();
     }
 
-    private PolicyPreview preview(PolicyUsage usage) {
+    private PolicyPreview preview(PolicyUsage usage, SettingsDiff diff, List<String> keptByInherit) {
+        List<SettingsChange> settings = diff.changes();
+        int listed = Math.min(settings.size(), MAX_LISTED_CHANGES);
         changes.sort(Comparator.comparingInt(
                 change -> change.after().size() - change.before().size()));
         return new PolicyPreview(
@@ -184,15 +169,32 @@ final class PolicyEffects {
                 mirrorsDropped,
                 bytesToCopy,
                 lessSafeQueues,
-                limitedQueues,
-                expiringQueues,
+                diff.countAtRisk(changeOf(
+                        PolicyKey.MESSAGE_TTL,
+                        PolicyKey.MAX_LENGTH,
+                        PolicyKey.MAX_LENGTH_BYTES,
+                        PolicyKey.OVERFLOW,
+                        PolicyKey.DELIVERY_LIMIT)),
+                diff.countAtRisk(changeOf(PolicyKey.EXPIRES)),
                 blockedQueues,
-                weakenedQueues,
-                deadLettersLost,
-                alternatesLost,
+                diff.countAtRisk(changeOf(
+                        PolicyKey.HA_MIN_IN_SYNC, PolicyKey.HA_PROMOTE_ON_FAILURE, PolicyKey.HA_PROMOTE_ON_SHUTDOWN)),
+                diff.countAtRisk(lossOf(PolicyKey.DEAD_LETTER_EXCHANGE).or(changeOf(PolicyKey.DEAD_LETTER_STRATEGY))),
+                diff.countAtRisk(lossOf(PolicyKey.ALTERNATE_EXCHANGE)),
                 unsynchronisedQueues,
                 unmirroredQueues,
                 usage.ties(),
-                changes.subList(0, Math.min(changes.size(), MAX_LISTED_QUEUES)));
+                changes.subList(0, Math.min(changes.size(), MAX_LISTED_QUEUES)),
+                settings.subList(0, listed),
+                settings.size() - listed,
+                keptByInherit);
+    }
+
+    private static Predicate<SettingsChange.KeyChange> changeOf(PolicyKey... keys) {
+        return change -> Stream.of(keys).anyMatch(key -> key.key().equals(change.key()));
+    }
+
+    private static Predicate<SettingsChange.KeyChange> lossOf(PolicyKey key) {
+        return changeOf(key).and(change -> change.after() == null);
     }
 }

@@ -9,6 +9,8 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.PolicyView;
@@ -18,6 +20,7 @@ import io.leveret.node.broker.definitions.PolicyDiagnostics;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -27,6 +30,7 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.PolicyReports;
 import io.leveret.node.control.view.PolicyUsages;
+import io.leveret.node.control.view.SettingsDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,8 +239,38 @@ public final class PolicyResource {
             throw ControlApiException.vhostNotFound();
         }
         ClusterImage after = withChange(before, putChange(policy, isOperator));
-        return HandlerResponse.ok(
-                PolicyEffects.of(resources.cluster(), before, after, usage(after.definitions(), policy, isOperator)));
+        String plannedExchange =
+                request.json().path(PolicyOperations.CREATES_QUEUE).asBoolean(false)
+                                && policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.key()) instanceof String name
+                        ? name
+                        : "";
+        SettingsDiff diff = SettingsDiff.of(before.definitions(), after.definitions(), vhost, plannedExchange);
+        List<String> kept = isOperator ? List.of() : keptByInherit(before, policy, diff);
+        PolicyUsage usage = usage(after.definitions(), policy, isOperator);
+        return HandlerResponse.ok(PolicyEffects.of(resources.cluster(), before, after, usage, diff, kept));
+    }
+
+    /** Returns the keys that fewer objects would lose if the policy inherited; none while the cluster cannot do so. */
+    private static List<String> keptByInherit(ClusterImage image, PolicyDefinition policy, SettingsDiff diff) {
+        Map<String, Integer> displaced = diff.countDisplacedBy(policy.name());
+        FeatureFlags flags = new FeatureFlags(image);
+        boolean isSupported = flags.isEnabled(Feature.POLICY_INHERITANCE)
+                || flags.nodesLacking(Feature.POLICY_INHERITANCE).isEmpty();
+        if (displaced.isEmpty() || !isSupported || PolicyInheritance.inherits(policy.definition())) {
+            return List.of();
+        }
+        Map<String, Object> keys = new TreeMap<>(policy.definition());
+        keys.put(PolicyKey.INHERIT.key(), true);
+        PolicyDefinition inheriting = new PolicyDefinition(
+                policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), keys);
+        DefinitionsImage after =
+                putChange(inheriting, false).applyTo(image.definitions()).image();
+        Map<String, Integer> remaining =
+                SettingsDiff.of(image.definitions(), after, policy.vhost()).countDisplacedBy(policy.name());
+        return displaced.entrySet().stream()
+                .filter(entry -> remaining.getOrDefault(entry.getKey(), 0) < entry.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private HandlerResponse previewDeletion(ControlRequest request, boolean isOperator) {
@@ -248,8 +282,9 @@ public final class PolicyResource {
             throw ControlApiException.notFound();
         }
         ClusterImage after = withChange(before, deleteChange(request, isOperator));
-        return HandlerResponse.ok(
-                PolicyEffects.of(resources.cluster(), before, after, usage(before.definitions(), policy, isOperator)));
+        SettingsDiff diff = SettingsDiff.of(before.definitions(), after.definitions(), vhost);
+        PolicyUsage usage = usage(before.definitions(), policy, isOperator);
+        return HandlerResponse.ok(PolicyEffects.of(resources.cluster(), before, after, usage, diff, List.of()));
     }
 
     private static ClusterImage withChange(ClusterImage image, DefinitionChange change) {
