@@ -3,22 +3,33 @@
 
 usage: benchmarks/previews.py [COUNT]
 
-COUNT is 50000 by default. The cluster is that of `bin/leveret up`; take one that you can throw away. One policy mirrors all
-queues, and 99 inherit from it, a third of them with an unanchored pattern. "first" includes loading and compiling code. The
-exit status is 1 if a median reaches a second. Needs pika.
+COUNT is 50000 by default. The cluster is that of `bin/leveret up`; take one that you can throw away. One policy
+mirrors all queues, and 99 inherit from it, a third of them with an unanchored pattern. "first" includes loading and
+compiling code. The exit status is 1 if a median reaches a second. Needs pika.
 """
+
 import statistics
 import sys
 import time
+from collections.abc import Callable, Mapping
+from typing import Any
 
-from pages import BATCH, api
+import pages
+from pages import BATCH
+
+api: Callable[..., Any] = pages.api
 
 TEAMS = 99
 RUNS = 5
-RETRY = {"delayed-retry-type": "all", "delayed-retry-min": 1000, "delivery-limit": 5, "dead-letter-exchange": "amq.fanout"}
+RETRY = {
+    "delayed-retry-type": "all",
+    "delayed-retry-min": 1000,
+    "delivery-limit": 5,
+    "dead-letter-exchange": "amq.fanout",
+}
 
 
-def policy(pattern, definition, priority=0):
+def policy(pattern: str, definition: Mapping[str, object], priority: int = 0) -> dict[str, object]:
     return {"pattern": pattern, "definition": definition, "priority": priority, "apply-to": "queues"}
 
 
@@ -31,19 +42,35 @@ CASES = [
 ]
 
 
-def fill(count):
+def fill(count: int) -> None:
     api("PUT", "/vhost-limits/%2F/max-queues", {"value": 2 * count})
-    api("PUT", "/policies/%2F/teams", policy("^team", {"ha-mode": "exactly", "ha-params": 2, "queue-master-locator": "min-masters"}))
+    api(
+        "PUT",
+        "/policies/%2F/teams",
+        policy("^team", {"ha-mode": "exactly", "ha-params": 2, "queue-master-locator": "min-masters"}),
+    )
     for team in range(TEAMS):
         pattern = ("^" if team % 3 else "") + rf"team{team:02}\."
         api("PUT", f"/policies/%2F/team{team:02}", policy(pattern, {"inherit": True, "max-length": 1000 + team}))
     for first in range(0, count, BATCH):
-        api("POST", "/definitions/%2F", {"queues": [
-            {"name": f"team{number % TEAMS:02}.orders.{number:06}", "durable": True, "auto_delete": False, "arguments": {}}
-            for number in range(first, min(count, first + BATCH))]})
+        api(
+            "POST",
+            "/definitions/%2F",
+            {
+                "queues": [
+                    {
+                        "name": f"team{number % TEAMS:02}.orders.{number:06}",
+                        "durable": True,
+                        "auto_delete": False,
+                        "arguments": {},
+                    }
+                    for number in range(first, min(count, first + BATCH))
+                ]
+            },
+        )
 
 
-def measure(label, method, path, body):
+def measure(label: str, method: str, path: str, body: object) -> float:
     """Prints a line, and returns the median in milliseconds."""
     times = []
     for _ in range(1 + RUNS):
@@ -51,7 +78,8 @@ def measure(label, method, path, body):
         preview = api(method, path + "?dry-run=true", body)
         times.append(1000 * (time.monotonic() - began))
     median = statistics.median(times[1:])
-    print(f"{times[0]:6.0f} {median:6.0f} {max(times[1:]):6.0f} {preview['applied']:6} {len(preview['changes']):6}  {label}", flush=True)
+    counts = f"{preview['applied']:6} {len(preview['changes']):6}"
+    print(f"{times[0]:6.0f} {median:6.0f} {max(times[1:]):6.0f} {counts}  {label}", flush=True)
     return median
 
 
