@@ -64,6 +64,8 @@ class PermissionMatrixTest {
             "global-parameters",
             "cluster-name",
             "definitions",
+            "definitions-plan",
+            "definitions-apply",
             "auth",
             "authenticate",
             "explain-login", // only the operator may

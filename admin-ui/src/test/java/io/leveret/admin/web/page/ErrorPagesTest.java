@@ -50,7 +50,7 @@ class ErrorPagesTest extends WithoutBrowserTest {
                         .map(fault -> ErrorMessages.inWords(PolicyValidation.refusal(fault.orElseThrow()))))
                 .containsExactly(
                         "“most” is not a valid ha-mode value",
-                        "“ha_mode” is not a key of this kind of policy. Check its spelling.",
+                        "“ha_mode” is not a key of this kind of policy. Check its spelling. Did you mean ha-mode?",
                         "ha-mode=\"exactly\" takes an integer in ha-params, which is missing.",
                         "The pattern is not a regular expression: missing ) at position 3.");
     }
