@@ -1,0 +1,57 @@
+package io.leveret.model.view;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Map;
+
+/**
+ * What has happened to a queue's messages under its current leader: {@code initial + received + recovered} equals
+ * {@code removed + discarded + messages}. The maps omit zeros.
+ *
+ * @param sinceMillis when the leader began to count, in milliseconds since the epoch
+ * @param isSinceCreation false after a restart or a change of leader, when earlier outcomes are unknown
+ * @param initial the number of messages in the queue when the leader began to count
+ * @param received the number of messages that were published, dead-lettered, moved or restored to the queue
+ * @param recovered the number of messages that came from a former leader's replica, or from the active cluster
+ * @param removed the number of messages that a consumer, another queue or an operator has taken, by outcome
+ * @param discarded the number of messages that the queue has dropped, by reason
+ * @param messages the number of messages in the queue now, in any state
+ * @param declined the number of refused and duplicate publishes, by reason; not part of the balance
+ * @param causes for each reason, the setting behind its latest sampled discard, if known
+ */
+public record QueueOutcomes(
+        @JsonProperty("since") long sinceMillis,
+        @JsonProperty("since_creation") boolean isSinceCreation,
+        long initial,
+        long received,
+        long recovered,
+        Map<String, Long> removed,
+        Map<String, Long> discarded,
+        long messages,
+        Map<String, Long> declined,
+        Map<String, DiscardCause> causes) {
+
+    public long count(MessageOutcome outcome) {
+        Map<String, Long> counts = switch (outcome.category()) {
+            case REMOVED -> removed;
+            case DISCARDED -> discarded;
+            case DECLINED -> declined;
+        };
+        return counts.getOrDefault(outcome.word(), 0L);
+    }
+
+    public long totalIn() {
+        return received + recovered;
+    }
+
+    public long totalOut() {
+        return sum(removed) + totalDiscarded();
+    }
+
+    public long totalDiscarded() {
+        return sum(discarded);
+    }
+
+    private static long sum(Map<String, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+}
