@@ -42,7 +42,7 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
         }
         addLink(links, current, Pill.of("busy", "Syncing"), "mirror", "syncing");
         addLink(links, current, Pill.of("bad", "Mirror down"), "mirror", "down");
-        addLink(links, current, Pill.of("warn", "On hold"), "deliveries", "paused");
+        addLink(links, current, Pill.of("warn", "Paused"), "deliveries", "paused");
         addLink(links, current, Pill.of("", "Internal"), "kind", "internal");
         groups.stream()
                 .map(group -> String.valueOf(group.queue().leader()))

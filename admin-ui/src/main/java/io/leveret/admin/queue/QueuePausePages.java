@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Handles the forms that pause and resume a queue. The UI says "on hold", because "paused" is a safety verdict. */
+/** Handles the forms that pause and resume a queue. */
 @Page
 class QueuePausePages {
     private final BrokerCommands commands;
@@ -64,7 +64,7 @@ class QueuePausePages {
                     switch (e.status()) {
                         case 401 -> "This requires the configure permission on the queue.";
                         case 404 ->
-                            "The queue was deleted, or a node runs an older release, which cannot hold deliveries.";
+                            "The queue was deleted, or a node runs an older release, which cannot pause deliveries.";
                         default -> FormAction.toSentence(e.error().reason());
                     });
             return false;

@@ -242,7 +242,7 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
             return Pill.of("bad", verdict().text().toLowerCase(Locale.ROOT));
         }
         if (queue().pause() != null) {
-            return new Pill("warn", "on hold", "An operator has paused the deliveries. Publishing continues.");
+            return new Pill("warn", "paused", "An operator has paused the deliveries. Publishing continues.");
         }
         if (safety.isSyncing()) {
             return Pill.of("busy", "syncing");
@@ -261,13 +261,13 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
     }
 
     /** Describes the duration of the pause. Empty if the queue is not paused. */
-    public String holdSentence() {
+    public String pauseSentence() {
         PauseView pause = queue().pause();
         if (pause == null) {
             return "";
         }
         Long until = pause.until();
-        return "The hold began at " + Formats.time(Instant.ofEpochMilli(pause.since()))
+        return "The pause began at " + Formats.time(Instant.ofEpochMilli(pause.since()))
                 + " UTC. Publishing continues."
                 + (until == null
                         ? ""

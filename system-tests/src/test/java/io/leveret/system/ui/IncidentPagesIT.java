@@ -73,7 +73,7 @@ class IncidentPagesIT {
         operator.picture("incident-two-down");
         for (String page : List.of("/", "/cluster", MIRRORED, "/queues")) {
             operator.opens(page);
-            assertThat(operator.reads("main", "Paused", "Start rabbit2@localhost and rabbit3@localhost."))
+            assertThat(operator.reads("main", "Node paused", "Start rabbit2@localhost and rabbit3@localhost."))
                     .as(page)
                     .doesNotContainPattern("\\bSafe\\b|would survive|Nothing to do");
         }

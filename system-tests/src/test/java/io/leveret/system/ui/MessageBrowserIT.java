@@ -110,7 +110,7 @@ class MessageBrowserIT {
     }
 
     @Test
-    void aQueueOnHoldShowsItsRetriesAndAGetAsksFirst() throws Exception {
+    void aPausedQueueShowsItsRetriesAndAGetAsksFirst() throws Exception {
         channel.queueDeclare(
                 "jobs",
                 true,
@@ -125,19 +125,19 @@ class MessageBrowserIT {
                 cluster.get("/api/queues/%2F/jobs").path("messages_delayed").asLong(0) == 1);
 
         operator.opens("/queues/%2F/jobs");
-        operator.unfolds("Hold (pause) deliveries");
+        operator.unfolds("Pause deliveries");
         operator.enters("Duration", "2 hours");
-        operator.clicks("Put on hold");
-        operator.reads("main", "Deliveries are on hold", "Deliveries resume in", "retrying, due in", "message age");
+        operator.clicks("Pause queue");
+        operator.reads("main", "Deliveries are paused", "Deliveries resume in", "retrying, due in", "message age");
         assertThat(channel.basicGet("jobs", true)).isNull();
         operator.unfolds("Get messages");
         operator.clicks("#get form", "Get messages");
         operator.reads("main", "Nothing is changed yet", "returned more than 2 times");
         operator.clicks("Get up to 1 message");
         operator.reads("#get", "\"order_id\": 48001", "trace-id");
-        photograph("queue-on-hold");
+        photograph("queue-paused");
         operator.opens("/queues");
-        operator.reads("main", "On hold 1", "on hold");
+        operator.reads("main", "Paused 1", "paused");
         operator.clicks("jobs");
         operator.clicks("Resume deliveries");
 

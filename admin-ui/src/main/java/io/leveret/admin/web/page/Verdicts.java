@@ -7,7 +7,6 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -19,7 +18,7 @@ public final class Verdicts {
     public static Pill pill(Verdict verdict) {
         return switch (verdict) {
             case DOWN -> Pill.of("bad", "Down");
-            case PAUSED -> Pill.of("bad", "Paused");
+            case PAUSED -> Pill.of("bad", "Node paused");
             case BLOCKED -> Pill.of("bad", "Blocked");
             case INCOMPLETE -> Pill.of("bad", "Incomplete");
             case AT_RISK -> Pill.of("warn", "At risk");
@@ -92,7 +91,7 @@ public final class Verdicts {
                 return Pill.of(
                         "bad",
                         Formats.count(count, "queue") + " "
-                                + pill(verdict).text().toLowerCase(Locale.ROOT));
+                                + (verdict == Verdict.PAUSED ? "on a paused node" : verdict.word()));
             }
             unsafe += verdict.isFine() ? 0 : count;
         }

@@ -34,7 +34,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
             assertThat(get(path).body())
                     .as(path)
                     .contains("1 of 3 nodes · paused, no majority")
-                    .containsPattern("pill bad\"[^>]*>Paused<")
+                    .containsPattern("pill bad\"[^>]*>Node paused<")
                     .contains("Start rabbit1@localhost and rabbit2@localhost.")
                     .doesNotContain(">Safe<", "Nothing to do");
         }
