@@ -56,15 +56,16 @@ class MessageActionPages {
         Map<String, String> fields = form.toSingleValueMap();
         MessageFilter filter = MessageFilter.ALL;
         try {
-            filter = MessageFilter.fromParameters(fields);
+            filter = SearchForm.toFilter(fields);
             MoveView dryRun = browser.startMove(in, name, toDryRun(fields, form.getOrDefault("id", List.of()), filter));
-            return "redirect:" + reviewPath(in, name, dryRun.id()) + MessageListing.toSuffix(filter.toMap());
+            return "redirect:" + reviewPath(in, name, dryRun.id())
+                    + MessageListing.toSuffix(SearchForm.toFields(filter));
         } catch (IllegalArgumentException e) {
             flash.addFlashAttribute("refused", FormAction.toSentence(String.valueOf(e.getMessage())));
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", QueueActionPages.describeMoveRefusal(e));
         }
-        return "redirect:" + MessageListing.link(in, name, filter.toMap());
+        return "redirect:" + MessageListing.link(in, name, SearchForm.toFields(filter));
     }
 
     private static MoveRequest toDryRun(Map<String, String> fields, List<String> ids, MessageFilter filter) {
@@ -96,7 +97,9 @@ class MessageActionPages {
                 .addAttribute(
                         "back",
                         MessageListing.link(
-                                in, name, filter == null ? MessageListing.searchOf(frame) : filter.toMap()));
+                                in,
+                                name,
+                                filter == null ? MessageListing.searchOf(frame) : SearchForm.toFields(filter)));
         return "queue/review";
     }
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One response of the message browser, with its progress and the links to other pages. A node limits the work of each
@@ -38,6 +39,11 @@ public record MessageListing(
 
     public boolean isFiltered() {
         return !query.filter().isEmpty();
+    }
+
+    /** Returns the form fields that select the same messages as this listing. */
+    public Map<String, String> searchFields() {
+        return SearchForm.toFields(query.filter());
     }
 
     public List<MessageRow> rows() {
@@ -75,7 +81,19 @@ public record MessageListing(
         String unreadable = page.unreadable() == 0
                 ? ""
                 : " " + Formats.count(page.unreadable(), "message") + " could not be read from disk.";
-        return describeProgress() + unreadable;
+        return describeProgress() + unreadable + describeExactness();
+    }
+
+    private String describeExactness() {
+        Map<String, String> conditions = query.filter().toMap();
+        if (conditions.containsKey("text")) {
+            return " The text must match exactly, including its case.";
+        }
+        return found == 0
+                        && Stream.of("body", "header", "routing_key", "message_id", "source_queue")
+                                .anyMatch(conditions::containsKey)
+                ? " The fields under “More filters” must match exactly."
+                : "";
     }
 
     private String describeProgress() {
@@ -144,7 +162,7 @@ public record MessageListing(
     }
 
     private String link(Map<String, String> parameters) {
-        Map<String, String> all = new TreeMap<>(query.filter().toMap());
+        Map<String, String> all = new TreeMap<>(searchFields());
         all.putAll(parameters);
         return link(vhost, queue, all);
     }
@@ -162,7 +180,7 @@ public record MessageListing(
     /** Returns the search in a page's URL, which the pages that follow it pass on so that they can link back. */
     static Map<String, String> searchOf(PageFrame frame) {
         Map<String, String> search = new TreeMap<>(frame.query().parameters());
-        search.keySet().retainAll(MessageFilter.KEYS);
+        search.keySet().removeIf(key -> !MessageFilter.KEYS.contains(key) && !key.equals(SearchForm.EXACT));
         return search;
     }
 }

@@ -51,10 +51,19 @@ class MessagePages {
                 .addAttribute("reasons", DeadLetterView.REASONS)
                 .addAttribute(
                         "hasMoreFilters",
-                        Stream.of("body", "header", "routing_key", "message_id", "reason", "source_queue")
+                        Stream.of(
+                                        "body",
+                                        "header",
+                                        "routing_key",
+                                        "message_id",
+                                        "reason",
+                                        "source_queue",
+                                        SearchForm.EXACT)
                                 .anyMatch(key -> !parameters.value(key).isEmpty()));
         try {
-            model.addAttribute("listing", browse(in, name, parameters, FragmentInterceptor.isFromScript(request)));
+            MessageListing listing = search(in, name, parameters, FragmentInterceptor.isFromScript(request));
+            model.addAttribute("listing", listing)
+                    .addAttribute("highlighter", new Highlighter(listing.query().filter()));
         } catch (IllegalArgumentException e) {
             model.addAttribute("problem", FormAction.toSentence(String.valueOf(e.getMessage())));
         } catch (BrokerRefusedException e) {
@@ -66,13 +75,28 @@ class MessagePages {
         return "queue/messages";
     }
 
-    private MessageListing browse(String vhost, String queue, PageQuery parameters, boolean isAppended) {
+    /** Falls back to an exact search on a node of release 1.2.0, which refuses the tolerant condition. */
+    private MessageListing search(String vhost, String queue, PageQuery parameters, boolean isAppended) {
+        MessageFilter filter = SearchForm.toFilter(parameters.parameters());
+        try {
+            return browse(vhost, queue, filter, parameters, isAppended);
+        } catch (BrokerRefusedException e) {
+            // A search keeps its filter once it has begun, because an action takes the matches of all its pages.
+            if (!e.error().reason().contains("unknown condition") || optional(parameters, "after") != null) {
+                throw e;
+            }
+            return browse(vhost, queue, MessageFilter.fromParameters(parameters.parameters()), parameters, isAppended);
+        }
+    }
+
+    private MessageListing browse(
+            String vhost, String queue, MessageFilter filter, PageQuery parameters, boolean isAppended) {
         boolean isGrouped = !parameters.value("group").isEmpty();
         // Only the script adds up the groups of several responses.
         long found = isGrouped && !isAppended ? 0 : number(parameters, "found");
         int count =
                 isGrouped ? 0 : MessageListing.PAGE_SIZE - (isAppended ? (int) (found % MessageListing.PAGE_SIZE) : 0);
-        MessageQuery query = MessageQuery.of(MessageFilter.fromParameters(parameters.parameters()), count)
+        MessageQuery query = MessageQuery.of(filter, count)
                 .withOffset(number(parameters, "offset"))
                 .withRange(optional(parameters, "after"), optional(parameters, "until"));
         MessagePage page = browser.browse(vhost, queue, query);
@@ -113,6 +137,11 @@ class MessagePages {
         addSearch(frame, model);
         try {
             model.addAttribute("one", MessageRow.of(in, browser.get(in, name, id, MAX_BODY_BYTES), clock.instant()));
+            model.addAttribute(
+                    "highlighter",
+                    new Highlighter(SearchForm.toFilter(frame.query().parameters())));
+        } catch (IllegalArgumentException e) {
+            model.addAttribute("problem", FormAction.toSentence(String.valueOf(e.getMessage())));
         } catch (BrokerRefusedException e) {
             model.addAttribute("problem", describeMissing(e));
         }

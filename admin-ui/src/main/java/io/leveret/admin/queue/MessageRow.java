@@ -3,16 +3,23 @@ package io.leveret.admin.queue;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.control.SearchPattern.Match;
 import io.leveret.model.view.BrowsedMessage;
 import io.leveret.model.view.DeadLetterView;
 import io.leveret.model.view.TailedMessage;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A message in the message browser, formatted for display. {@code content} is null if it cannot be read from disk. */
 public record MessageRow(
         String vhost, BrowsedMessage message, @Nullable MessageContent content, Instant now) {
     private static final int MAX_SNIPPET_CHARS = 200;
+
+    /** A snippet skips to a match that starts later than this, because the end of its line may be cut off. */
+    private static final int MAX_MATCH_OFFSET = 50;
+
+    private static final int CONTEXT_CODE_POINTS = 15;
 
     static MessageRow of(String vhost, BrowsedMessage message, Instant now) {
         TailedMessage.Content content = message.content();
@@ -23,8 +30,8 @@ public record MessageRow(
         return Formats.number(message.position() + 1);
     }
 
-    /** Returns the beginning of the body, or a placeholder if that is not text. */
-    public String snippet() {
+    /** Returns the beginning of the body or its first match, or a placeholder if it is not text. */
+    public String snippet(@Nullable Highlighter highlighter) {
         TailedMessage.Content raw = message.content();
         if (raw == null || content == null) {
             return "(cannot be read from disk)";
@@ -32,7 +39,15 @@ public record MessageRow(
         if (raw.payload().isBlank()) {
             return message.payloadBytes() == 0 ? "(empty)" : "(blank)";
         }
-        return content.isBase64() ? "(binary)" : MessageContent.shorten(raw.payload(), MAX_SNIPPET_CHARS);
+        if (content.isBase64()) {
+            return "(binary)";
+        }
+        String text = raw.payload();
+        List<Match> matches = highlighter == null ? List.of() : highlighter.find(text);
+        if (!matches.isEmpty() && matches.get(0).start() > MAX_MATCH_OFFSET) {
+            text = "…" + text.substring(text.offsetByCodePoints(matches.get(0).start(), -CONTEXT_CODE_POINTS));
+        }
+        return MessageContent.shorten(text, MAX_SNIPPET_CHARS);
     }
 
     /** Returns why the message was dead-lettered, or else its routing key, followed by its size. */
@@ -70,16 +85,18 @@ public record MessageRow(
         return death == null ? "" : Paths.queue(vhost, death.sourceQueue());
     }
 
-    /** Describes how the message was routed, and what has happened to it in this queue. */
-    public String history() {
+    public String exchange() {
         TailedMessage.Content raw = message.content();
+        return raw == null ? "" : Formats.exchange(raw.exchange());
+    }
+
+    /** Describes what has happened to the message in this queue. */
+    public String history() {
         Long expiresAt = message.expiresAtMillis();
         String deliveries = message.deliveryCount() > 0
                 ? " Returned " + Formats.count(message.deliveryCount(), "time") + "."
                 : message.isRedelivered() ? " Marked as redelivered." : "";
-        return (raw == null ? "" : "Exchange " + Formats.exchange(raw.exchange()) + ", key “" + raw.routingKey() + "”.")
-                + deliveries
-                + (expiresAt == null ? "" : " Expires " + relativeTime(expiresAt) + ".");
+        return deliveries + (expiresAt == null ? "" : " Expires " + relativeTime(expiresAt) + ".");
     }
 
     public boolean isTruncated() {

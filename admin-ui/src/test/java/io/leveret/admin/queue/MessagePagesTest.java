@@ -17,6 +17,7 @@ import io.leveret.model.view.TailedMessage;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +70,36 @@ class MessagePagesTest extends AdminTest {
         showPage(null, message(MARKUP, "string"));
 
         assertThat(browser.get(path).body()).contains("&lt;img src=x&gt;").doesNotContain("<img");
+    }
+
+    @Test
+    void matchesAreHighlightedAndTheSnippetSkipsToTheFirst() throws Exception {
+        showPage(null, message("x".repeat(300) + "Z\\u00fcrich!", "string"));
+
+        assertThat(browser.get(BROWSE + "&text=z%C3%BCrich+").body())
+                .contains("…" + "x".repeat(15) + "<mark>Z\\u00fcrich</mark>!");
+        assertThat(browser.get(BROWSE + "&text=RICH&exact=1").body()).doesNotContain("<mark");
+    }
+
+    @Test
+    void anOlderNodeSearchesExactlyAndSoDoesTheActionThatFollows() throws Exception {
+        MessagePage empty = new MessagePage(List.of(), 0, List.of(), 9, 0, 9, 9, null, "1-9");
+        NODE.on("POST " + QUEUE + "/browse", request -> request.body().contains("\"search\"")
+                ? FakeNode.refused(400, "bad_request", "the filter has an unknown condition. Use text")
+                : FakeNode.json(200, empty));
+
+        assertThat(browser.get(BROWSE + "&text=a").body())
+                .contains("must match exactly", "type=\"hidden\" name=\"exact\"");
+
+        List<String> dryRuns = new CopyOnWriteArrayList<>();
+        NODE.on("POST " + QUEUE + "/extended-moves", request -> {
+            dryRuns.add(request.body());
+            return FakeNode.refused(400, "bad_request", "busy");
+        });
+        browser.post("/queue/messages", "in=%2F&name=plain&do=delete&scope=matching&text=a&exact=1");
+        browser.post("/queue/messages", "in=%2F&name=plain&do=delete&scope=matching&text=a");
+        assertThat(dryRuns.get(0)).contains("{\"text\":\"a\"}");
+        assertThat(dryRuns.get(1)).contains("{\"search\":\"a\"}");
     }
 
     @Test

@@ -79,7 +79,8 @@ public enum Query {
                     "maxlen",
                     "delivery_limit"),
             text("source_queue", "Selects the dead letters from this queue."),
-            text("state", "Selects the messages in this state.", "ready", "unacked", "retrying", "delayed")),
+            text("state", "Selects the messages in this state.", "ready", "unacked", "retrying", "delayed"),
+            text("search", "Like text, but ignores letter case, surrounding whitespace and JSON escapes.")),
     SCENARIO(
             text("lose", "The nodes that fail, separated by commas. Set either lose, stop or lose-zone."),
             text("stop", "The nodes that stop gracefully, separated by commas."),

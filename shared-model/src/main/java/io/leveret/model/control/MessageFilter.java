@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conditions that a message must all meet. Comparisons are case-sensitive.
+ * Conditions that a message must all meet. Comparisons are exact, except for {@code search}.
  *
  * <p>The values may be message content, so they appear neither in errors nor in {@link #toString}.
  *
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it was dead-lettered: one of {@link DeadLetterView#REASONS}
  * @param sourceQueue the queue that dead-lettered the message
  * @param state one of {@link BrowsedMessage#STATES}
+ * @param search like {@code text}, but ignores letter case, surrounding whitespace and JSON escapes
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MessageFilter(
@@ -34,15 +35,29 @@ public record MessageFilter(
         @JsonProperty("message_id") @Nullable String messageId,
         @Nullable String reason,
         @JsonProperty("source_queue") @Nullable String sourceQueue,
-        @Nullable String state) {
+        @Nullable String state,
+        @Nullable String search) {
     /** The filter without conditions. */
     public static final MessageFilter ALL = new MessageFilter(null, null, null, null, null, null, null, null);
 
     /** The JSON fields and query parameters, in the order of the components. */
     public static final List<String> KEYS =
-            List.of("text", "body", "header", "routing_key", "message_id", "reason", "source_queue", "state");
+            List.of("text", "body", "header", "routing_key", "message_id", "reason", "source_queue", "state", "search");
 
     public static final int MAX_VALUE_CHARS = 1_000;
+
+    /** Creates a filter whose conditions are all exact. */
+    public MessageFilter(
+            @Nullable String text,
+            @Nullable String body,
+            @Nullable String header,
+            @Nullable String routingKey,
+            @Nullable String messageId,
+            @Nullable String reason,
+            @Nullable String sourceQueue,
+            @Nullable String state) {
+        this(text, body, header, routingKey, messageId, reason, sourceQueue, state, null);
+    }
 
     /**
      * Parses a JSON object. Unknown, null and empty conditions are refused, because ignoring one would select more
@@ -62,7 +77,8 @@ public record MessageFilter(
                 value(conditions, "message_id"),
                 choice(conditions, "reason", DeadLetterView.REASONS),
                 value(conditions, "source_queue"),
-                choice(conditions, "state", BrowsedMessage.STATES));
+                choice(conditions, "state", BrowsedMessage.STATES),
+                value(conditions, "search"));
     }
 
     /** Like {@link #of}, for the fields of a form. Ignores empty fields, and those that are not in {@link #KEYS}. */
@@ -98,7 +114,7 @@ public record MessageFilter(
     /** Returns the conditions that are set, by their {@link #KEYS}. */
     public Map<String, String> toMap() {
         List<@Nullable String> values =
-                Arrays.asList(text, body, header, routingKey, messageId, reason, sourceQueue, state);
+                Arrays.asList(text, body, header, routingKey, messageId, reason, sourceQueue, state, search);
         Map<String, String> conditions = new LinkedHashMap<>();
         for (int i = 0; i < KEYS.size(); i++) {
             String value = values.get(i);

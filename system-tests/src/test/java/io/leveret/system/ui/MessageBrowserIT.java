@@ -55,7 +55,7 @@ class MessageBrowserIT {
         deadLetter("orders.returns", "orders.dead", 400, 500);
 
         operator.opens("/queues/%2F/orders.dead");
-        operator.enters("Search messages", "Customer 317");
+        operator.enters("Search messages", "customer 317 ");
         operator.clicks("Search");
         operator.reads(
                 "#results",
@@ -63,6 +63,7 @@ class MessageBrowserIT {
                 "rejected in orders.paid",
                 "A consumer rejected it",
                 "\"order_id\": 48317");
+        operator.reads("pre mark", "Customer 317");
         photograph("message-found");
         operator.clicks("Send back…");
         operator.reads("#outcome", "1 message would be moved", "1 to orders.paid");

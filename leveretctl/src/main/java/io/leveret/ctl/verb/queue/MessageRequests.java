@@ -17,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 final class MessageRequests {
     private static final List<Option> FILTER_OPTIONS = List.of(
             Option.withValue("--text", "<text>", "Only messages with this text in the body, routing key or properties"),
+            Option.withValue("--search", "<text>", "Like --text, but ignores letter case and JSON escapes"),
             Option.withValue("--body", "<text>", "Only messages with this text in the body"),
             Option.withValue("--header", "<name[=value]>", "Only messages with this header"),
             Option.withValue("--routing-key", "<key>", "Only messages with this current or original routing key"),

@@ -3,6 +3,7 @@ package io.leveret.node.broker.browse;
 import io.leveret.model.LosslessUtf8;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageFilter;
+import io.leveret.model.control.SearchPattern;
 import io.leveret.model.view.DeadLetterView;
 import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
@@ -63,6 +64,10 @@ public final class MessageMatcher {
         if (text != null) {
             conditions.add(hasText(text));
         }
+        String search = filter.search();
+        if (search != null) {
+            conditions.add(matches(new SearchPattern(search)));
+        }
     }
 
     /** Returns the name of a message's state in filters and views. */
@@ -110,6 +115,13 @@ public final class MessageMatcher {
         return message -> pattern.occursIn(message.body())
                 || hasPattern.test(message.routingKey())
                 || ((mayBeEncoded || pattern.occursIn(message.header())) && anyProperty(message, hasPattern));
+    }
+
+    private static Predicate<Message> matches(SearchPattern pattern) {
+        Predicate<String> hasPattern = value -> pattern.occursIn(LosslessUtf8.encode(value));
+        return message -> pattern.occursIn(message.body())
+                || hasPattern.test(message.routingKey())
+                || anyProperty(message, hasPattern);
     }
 
     /** Omits the delivery mode, priority and timestamp, which would match most searches for a digit. */

@@ -82,6 +82,22 @@ class MessageBrowserTest {
     }
 
     @Test
+    void onlySearchIsTolerantAndAMoveTakesWhatItFinds() throws Exception {
+        String order = "{\"order\": \"A-1338\", \"city\": \"Z\\u00fcrich\"}";
+        channel.basicPublish("", "q", headers(Map.of("tenant", "Acme")), bytes(order));
+        channel.basicPublish("", "q", headers(Map.of("BCC", List.of("acme"))), bytes("A-1339"));
+        channel.waitForConfirmsOrDie();
+
+        for (String term : List.of("a-1338", "A-1338 ", "Zürich", "ACME")) {
+            assertThat(search("q", "{'search':'" + term + "'}")).as(term).containsExactly(order);
+            assertThat(search("q", "{'text':'" + term + "'}")).as(term).isEmpty();
+        }
+        move("{'action':'move','destination':'to','filter':{'search':'zürich '}}");
+        assertThat(drain("to")).containsExactly(order);
+        assertThat(drain("q")).containsExactly("A-1339");
+    }
+
+    @Test
     void browsingAndDryRunsChangeNoFlagCountOrOrder() throws Exception {
         declare("q", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0));
         publish("q", 600);
