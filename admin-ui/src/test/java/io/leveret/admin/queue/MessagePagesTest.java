@@ -73,6 +73,16 @@ class MessagePagesTest extends AdminTest {
     }
 
     @Test
+    void rightToLeftTextIsIsolatedButFormValuesAreUnchanged() throws Exception {
+        String override = Character.toString(0x202e);
+        showPage(null, message("a" + override + "b שלום 1 עולם 3 minutes", "string"));
+
+        assertThat(browser.get(BROWSE + "&header=%E2%80%AE").body())
+                .contains("a<bdi class=\"control\">" + override + "</bdi>b <bdi>שלום 1 עולם</bdi> 3 minutes")
+                .contains("value=\"" + override + "\"");
+    }
+
+    @Test
     void matchesAreHighlightedAndTheSnippetSkipsToTheFirst() throws Exception {
         showPage(null, message("x".repeat(300) + "Z\\u00fcrich!", "string"));
 
@@ -84,9 +94,11 @@ class MessagePagesTest extends AdminTest {
     @Test
     void anOlderNodeSearchesExactlyAndSoDoesTheActionThatFollows() throws Exception {
         MessagePage empty = new MessagePage(List.of(), 0, List.of(), 9, 0, 9, 9, null, "1-9");
-        NODE.on("POST " + QUEUE + "/browse", request -> request.body().contains("\"search\"")
-                ? FakeNode.refused(400, "bad_request", "the filter has an unknown condition. Use text")
-                : FakeNode.json(200, empty));
+        NODE.on(
+                "POST " + QUEUE + "/browse",
+                request -> request.body().contains("\"search\"")
+                        ? FakeNode.refused(400, "bad_request", "the filter has an unknown condition. Use text")
+                        : FakeNode.json(200, empty));
 
         assertThat(browser.get(BROWSE + "&text=a").body())
                 .contains("must match exactly", "type=\"hidden\" name=\"exact\"");

@@ -21,6 +21,16 @@ import org.junit.jupiter.api.Test;
 /** Tests that all pages give the same verdicts, and where the overview puts them. */
 class VerdictPagesTest extends WithoutBrowserTest {
     @Test
+    void aDirectionalOverrideInANameIsIsolatedInEveryList() throws Exception {
+        String override = Character.toString(0x202e);
+        NODE.shows("/queues", List.of(Samples.queue("a" + override + "b", 0, List.of(Samples.leader(Samples.N1)), null)));
+        logIn("guest", "pw");
+        for (String path : List.of("/", "/queues", "/cluster")) {
+            assertThat(get(path).body()).as(path).contains(override + "</bdi>b").doesNotContain(override + "b", "=\"a<bdi");
+        }
+    }
+
+    @Test
     void withoutAMajorityNoPageSaysSafe() throws Exception {
         NODE.shows(
                 "/nodes",
