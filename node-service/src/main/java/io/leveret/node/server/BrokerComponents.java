@@ -38,6 +38,7 @@ import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.migration.MigrationDefinitionSync;
 import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders;
+import io.leveret.node.control.timeline.MoveRecorder;
 import io.leveret.node.control.timeline.Timeline;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.crosscluster.ClusterPairManager;
@@ -198,7 +199,14 @@ final class BrokerComponents {
 
     private MessageMoveManager newMoves(CloseStack resources) {
         WorkerPool worker = resources.add(new WorkerPool("move-filters", 1, MessageMoveManager.MAX_RUNNING_MOVES));
-        return new MessageMoveManager(deps.config().nodeName(), deps.store(), deps.clock(), vhosts, pool, worker);
+        return new MessageMoveManager(
+                deps.config().nodeName(),
+                deps.store(),
+                deps.clock(),
+                vhosts,
+                pool,
+                worker,
+                new MoveRecorder(timeline)::onMoveEnded);
     }
 
     private ClusterQueueDirectory newQueueDirectory() {

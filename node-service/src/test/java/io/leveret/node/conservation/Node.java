@@ -117,7 +117,8 @@ final class Node {
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loop, dice, publishing));
         replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);
         replicas.setDeliveryMemory(new DeliveryMemory(pool));
-        moves = new MessageMoveManager(name, store, scheduler, vhosts, pool, newThread(500, () -> {}));
+        moves = new MessageMoveManager(
+                name, store, scheduler, vhosts, pool, newThread(500, () -> {}), (queue, move) -> {});
         vhost = vhosts.find(Cluster.VHOST);
         permissions = new PermissionChecker(new Permissions(store), (Creator) null);
     }

@@ -59,6 +59,7 @@ final class MessageMove {
     private final NodeClock clock;
     private final MoveThrottle throttle;
     private final @Nullable SelectedSource selected;
+    private final CompletableFuture<MoveView> result = new CompletableFuture<>();
     private MoveSource moveSource;
     private boolean isCancelled;
 
@@ -88,9 +89,10 @@ final class MessageMove {
         this.moveSource = new MoveSource(source, backlog, executor, memory);
     }
 
-    /** Starts the move. May be called from any thread. */
-    void start() {
+    /** Starts the move, and completes with its final state. May be called from any thread. */
+    CompletionStage<MoveView> start() {
         executor.execute(selected == null ? this::open : this::startNextBatch);
+        return result;
     }
 
     /** Cancels the move. A batch in flight is completed first, so that no message is duplicated. Thread-safe. */
@@ -239,6 +241,7 @@ final class MessageMove {
         memory.close();
         Runnable onClosed = () -> {
             counters.updateView(state, reason);
+            result.complete(view());
             LOG.info(
                     "{} {} from queue {} has ended after {} messages: {}",
                     request.isDryRun() ? "dry run" : "move",

@@ -14,6 +14,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +32,22 @@ public final class MessageMoveManager {
     private final VirtualHosts vhosts;
     private final MessagePool pool;
     private final Executor worker;
+    private final BiConsumer<QueueName, MoveView> onEnded;
     private final List<MessageMove> moves = new ArrayList<>();
 
-    /** @param worker applies filters; each running move has at most one task there */
+    /**
+     * @param worker applies filters; each running move has at most one task there
+     * @param onEnded receives the source and final state of each move; must not block
+     */
     public MessageMoveManager(
             NodeName node,
             Definitions definitions,
             NodeClock clock,
             VirtualHosts vhosts,
             MessagePool pool,
-            Executor worker) {
+            Executor worker,
+            BiConsumer<QueueName, MoveView> onEnded) {
+        this.onEnded = onEnded;
         this.worker = worker;
         this.pool = pool;
         this.node = node;
@@ -82,7 +89,7 @@ public final class MessageMoveManager {
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), subject),
                 permissionCheck);
         moves.add(move);
-        move.start();
+        move.start().thenAccept(result -> onEnded.accept(source, result));
         return move.view();
     }
 

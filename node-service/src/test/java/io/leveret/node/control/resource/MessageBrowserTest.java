@@ -243,6 +243,8 @@ class MessageBrowserTest {
             assertThat(List.of(move.moved(), move.scanned(), move.total())).containsExactly(2L, 203L, 203L);
         }
         assertThat(drain("to")).containsExactly("0", "1");
+        await().untilAsserted(() ->
+                assertThat(node.get("/timeline?name=q").body()).containsOnlyOnce("2 messages were sent back."));
         assertThat(drain("q")).hasSize(201).noneMatch(message -> message.contains("redelivered"));
     }
 
