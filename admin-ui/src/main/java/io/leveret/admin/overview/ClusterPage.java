@@ -21,6 +21,7 @@ import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
+import io.leveret.model.control.QueueGroup;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.WhatIf;
@@ -64,7 +65,9 @@ class ClusterPage {
     @RequiresTag(Tag.MONITORING)
     String cluster(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<NodeView> nodes = queries.get(NodeOperations.LIST.at());
-        List<QueueSafety> groups = frame.assessSafety(queueList.groups());
+        List<QueueGroup> allGroups = queueList.groups();
+        List<QueueSafety> groups = frame.assessSafety(allGroups);
+        model.addAttribute("rebalanceHint", RebalanceHint.of(frame, allGroups));
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
         model.addAttribute(
                 "placements", placements.stream().limit(MAX_PLACEMENT_ROWS).toList());

@@ -12,6 +12,7 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.api.BridgeOperations;
 import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
@@ -69,7 +70,9 @@ class OverviewPage {
             Model model) {
         OverviewView overview = queries.get(ClusterOperations.OVERVIEW.at().allowCached());
         ClusterState cluster = frame.cluster();
-        List<QueueSafety> queues = frame.assessSafety(queueList.groups());
+        List<QueueGroup> allGroups = queueList.groups();
+        List<QueueSafety> queues = frame.assessSafety(allGroups);
+        model.addAttribute("rebalanceHint", RebalanceHint.of(frame, allGroups));
         model.addAttribute("alarms", AlarmBanners.of(cluster));
         model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());

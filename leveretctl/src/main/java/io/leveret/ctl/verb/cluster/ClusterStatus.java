@@ -11,6 +11,7 @@ import io.leveret.ctl.verb.health.SafetyVerbs;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.UnreachablePorts;
@@ -45,6 +46,9 @@ final class ClusterStatus {
     /** The queues that may lack messages which only an absent node has. Null if the node is older than 1.1.0. */
     private final @Nullable JsonNode incompleteQueues;
 
+    /** Null if the node did not list its queues. */
+    private final @Nullable QueueStatus queues;
+
     private ClusterStatus(Invocation call) {
         this.call = call;
         this.nodes = call.send(NodeOperations.LIST.at());
@@ -56,6 +60,8 @@ final class ClusterStatus {
                 call.request(ProcessOperations.CHECK_ALL_PORTS.at()).bodyOrNull();
         this.incompleteQueues =
                 call.request(ClusterOperations.INCOMPLETE_QUEUES.at()).bodyOrNull();
+        JsonNode groups = call.request(QueueOperations.GROUPS.at()).bodyOrNull();
+        this.queues = groups == null ? null : new QueueStatus(groups);
     }
 
     static void print(Invocation call) {
@@ -206,9 +212,24 @@ final class ClusterStatus {
         if (incompleteQueues != null && !incompleteQueues.isEmpty()) {
             printSection("Incomplete queues", SafetyVerbs.formatIncompleteQueues(incompleteQueues));
         }
+        printQueues();
         call.print("Feature flags\n");
         features.forEach(flag -> call.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
+    }
+
+    private void printQueues() {
+        if (queues == null) {
+            return;
+        }
+        queues.describeDownQueues().ifPresent(text -> printSection("Queues that are down", text));
+        boolean isReady = partitions().isEmpty()
+                && nodes.values().stream()
+                        .allMatch(node ->
+                                isRunning(node) && !node.path("being_drained").asBoolean(false));
+        if (isReady) {
+            queues.suggestRebalance().ifPresent(text -> printSection("Queue leaders", text));
+        }
     }
 
     /** Returns the number of processors of each node that responded. */
@@ -285,6 +306,7 @@ final class ClusterStatus {
                         .map(ClusterStatus::name)
                         .toList()));
         json.set("cpu_cores", cores());
+        json.set("down_queues", queues == null ? null : ControlClient.JSON.valueToTree(queues.downQueues()));
         json.set("feature_flags", features);
         ObjectNode listeners = ValueFormatter.newObject();
         ObjectNode maintenance = ValueFormatter.newObject();
