@@ -52,6 +52,7 @@ class QueuePages {
     private static final List<ColumnSelection.Column> AVAILABLE_COLUMNS = List.of(
             ColumnSelection.visibleByDefault("status", "Status"),
             ColumnSelection.visibleByDefault("type", "Type"),
+            ColumnSelection.visibleByDefault("policy", "Policy"),
             ColumnSelection.hiddenByDefault("features", "Features"),
             ColumnSelection.visibleByDefault("replicas", "Replicas"),
             ColumnSelection.hiddenByDefault("leader", "Leader"),
@@ -100,10 +101,13 @@ class QueuePages {
                 .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
-        ColumnSelection columns =
-                ColumnSelection.of("queues", AVAILABLE_COLUMNS, request).showIfAny("status", rows, QueueRow::hasStatus);
+        ColumnSelection columns = ColumnSelection.of("queues", AVAILABLE_COLUMNS, request)
+                .showIfAny("status", rows, QueueRow::hasStatus)
+                .showIfAny("policy", rows, row -> row.queue().policy() != null);
+        List<SharedRisk> sharedRisks = SharedRisk.of(rows);
+        model.addAttribute("sharedRisks", sharedRisks);
         model.addAttribute("list", page.withRows(rows));
-        model.addAttribute("rowsHtml", QueueTableRenderer.render(rows, columns, frame.isWithVhosts()));
+        model.addAttribute("rowsHtml", QueueTableRenderer.render(rows, sharedRisks, columns, frame.isWithVhosts()));
         model.addAttribute("quick", filters.links(frame.cluster(), query));
         model.addAttribute(
                 "nodeNames",

@@ -24,17 +24,24 @@ final class QueueTableRenderer {
         this.showVhosts = showVhosts;
     }
 
-    static String render(List<QueueRow> rows, ColumnSelection columns, boolean showVhosts) {
+    static String render(List<QueueRow> rows, List<SharedRisk> risks, ColumnSelection columns, boolean showVhosts) {
         QueueTableRenderer table = new QueueTableRenderer(columns, showVhosts);
-        rows.forEach(table::writeRow);
+        for (QueueRow row : rows) {
+            table.writeRow(
+                    row,
+                    risks.stream()
+                            .anyMatch(risk -> risk.reason() == row.safety().reason()));
+        }
         return table.html.toString();
     }
 
-    private void writeRow(QueueRow row) {
-        html.open("tr", "role", "row", "class", row.rowClass());
+    private void writeRow(QueueRow row, boolean isRiskShared) {
+        boolean isMuted =
+                isRiskShared && row.diagnosis() == null && row.badges().size() == 1;
+        html.open("tr", "role", "row", "class", isMuted ? "shared-risk" : row.rowClass());
         writeName(row);
         if (columns.has("status")) {
-            writeStatus(row);
+            writeStatus(row, isRiskShared);
         }
         if (showVhosts) {
             openCell("Virtual host", "")
@@ -43,6 +50,9 @@ final class QueueTableRenderer {
         }
         if (columns.has("type")) {
             openCell("Type", "muted bare").text(row.queue().type()).close();
+        }
+        if (columns.has("policy")) {
+            writePolicy(row);
         }
         if (columns.has("features")) {
             writeFeatures(row);
@@ -95,11 +105,14 @@ final class QueueTableRenderer {
     }
 
     /** Writes the exceptions: badges, followed by the diagnosis or else by the reason for the safety rating. */
-    private void writeStatus(QueueRow row) {
+    private void writeStatus(QueueRow row, boolean isRiskShared) {
         DiagnosisNotice diagnosis = row.diagnosis();
         String note = diagnosis != null ? diagnosis.text() : row.isSafetyNotable() ? row.verdictNote() : "";
         html.open("td", "role", "cell", "class", "status", "title", note);
-        row.badges().forEach(badge -> writePill(badge).text(" "));
+        for (Pill badge : row.badges()) {
+            writePill(isRiskShared && badge.equals(row.verdict()) ? Pill.of("", badge.text()) : badge)
+                    .text(" ");
+        }
         if (!note.isEmpty()) {
             html.element(
                     "span",
@@ -161,6 +174,11 @@ final class QueueTableRenderer {
             html.element("abbr", feature.text(), "class", "tag", "title", feature.title())
                     .text(" ");
         }
+        html.close();
+    }
+
+    private void writePolicy(QueueRow row) {
+        openCell("Policy", "quiet");
         String policy = row.queue().policy();
         if (policy != null) {
             html.element("a", policy, "class", "clip", "title", "policy " + policy, "href", row.policyLink());

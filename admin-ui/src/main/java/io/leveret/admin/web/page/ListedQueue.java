@@ -51,7 +51,7 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
                     "safety", group -> Character.toString('a' + group.verdict().ordinal()));
         }
 
-        /** Sorts problems first: outages, then diagnoses by their rank, then risks, then other unusual states. */
+        /** Sorts problems first: outages, then diagnoses by their rank, then paused queues, then risks, then lagging mirrors. */
         public static Order byStatus(QueueValues diagnoses) {
             return new Order(
                     "status",
@@ -68,9 +68,11 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
         }
 
         private static int riskRank(QueueSafety group) {
+            if (group.queue().pause() != null) {
+                return 0;
+            }
             Verdict verdict = group.verdict().isFine() ? Verdict.SAFE : group.verdict();
-            boolean isUnusual =
-                    group.queue().pause() != null || group.mirrors().stream().anyMatch(mirror -> !mirror.isInSync());
+            boolean isUnusual = group.mirrors().stream().anyMatch(mirror -> !mirror.isInSync());
             return 2 * verdict.ordinal() + (isUnusual ? 0 : 1);
         }
     }

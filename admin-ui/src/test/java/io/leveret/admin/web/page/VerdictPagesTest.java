@@ -21,12 +21,32 @@ import org.junit.jupiter.api.Test;
 /** Tests that all pages give the same verdicts, and where the overview puts them. */
 class VerdictPagesTest extends WithoutBrowserTest {
     @Test
+    void theListStatesASharedRiskOnceAndShowsPolicies() throws Exception {
+        NODE.shows(
+                "/queues",
+                Stream.of("a", "b", "c", "d", "e", "f", "g", "h")
+                        .map(name -> Samples.queue(name, 0, List.of(Samples.leader(Samples.N1)), "limits"))
+                        .toList());
+        logIn("guest", "pw");
+
+        assertThat(get("/queues").body())
+                .contains("8 queues on this page have", ">Policy</th>", ">limits</a>")
+                .doesNotContain("class=\"risk\"");
+        assertThat(get("/queues?name=a").body()).contains("class=\"risk\"").doesNotContain("on this page have");
+        assertThat(get("/").body()).as("no mirror could take over").doesNotContain("are uneven");
+    }
+
+    @Test
     void aDirectionalOverrideInANameIsIsolatedInEveryList() throws Exception {
         String override = Character.toString(0x202e);
-        NODE.shows("/queues", List.of(Samples.queue("a" + override + "b", 0, List.of(Samples.leader(Samples.N1)), null)));
+        NODE.shows(
+                "/queues", List.of(Samples.queue("a" + override + "b", 0, List.of(Samples.leader(Samples.N1)), null)));
         logIn("guest", "pw");
         for (String path : List.of("/", "/queues", "/cluster")) {
-            assertThat(get(path).body()).as(path).contains(override + "</bdi>b").doesNotContain(override + "b", "=\"a<bdi");
+            assertThat(get(path).body())
+                    .as(path)
+                    .contains(override + "</bdi>b")
+                    .doesNotContain(override + "b", "=\"a<bdi");
         }
     }
 
