@@ -12,6 +12,7 @@ import io.leveret.node.bridge.shovel.StaticShovelPlanner;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
+import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.move.MessageMoveManager;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -119,6 +120,7 @@ final class BrokerComponents {
     final MessageMoveManager moves;
     final LocalStatistics statistics;
     final LocalLeaders leaders;
+    final UnroutableLog unroutable;
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
@@ -138,6 +140,7 @@ final class BrokerComponents {
         LocalReplicas replicas = deps.replicas();
         queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
+        unroutable = newUnroutableLog();
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
         permissions = new Permissions(store);
@@ -277,7 +280,15 @@ final class BrokerComponents {
                 replies,
                 vhost -> clients.connections().blockedReason(vhost),
                 (vhost, exchange, copies) -> clients.connections().recordPublish(vhost, exchange, copies),
+                unroutable::add,
                 pool);
+    }
+
+    private UnroutableLog newUnroutableLog() {
+        UnroutableLog log = new UnroutableLog(
+                deps.store()::image, deps.clock(), deps.replicas().outcomes().sampleStore());
+        deps.store().addListener(log);
+        return log;
     }
 
     private LinkServices newLinkServices(CloseStack resources) {

@@ -8,6 +8,8 @@ import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.browse.QueueReader;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.core.MessageLedger;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LeaderReader;
@@ -17,6 +19,7 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueRestore;
 import io.leveret.node.cluster.replication.QueueTail;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.config.ClientListener;
@@ -39,7 +42,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -207,6 +212,20 @@ final class ControlAdapters {
         @Override
         public CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues) {
             return FlowCollector.collect(replicas, queues);
+        }
+
+        @Override
+        public <T> CompletionStage<T> readLedger(QueuePlacement queue, Function<MessageLedger, T> reader) {
+            LocalReplica replica = replicas.replica(queue.incarnation());
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        Leadership leadership = replica == null ? null : replica.leadership(queue.epoch());
+                        if (leadership == null) {
+                            throw new QueueUnavailableException("the leader of the queue is changing");
+                        }
+                        return reader.apply(leadership.queue().ledger());
+                    },
+                    replica == null ? Runnable::run : replica.executor());
         }
 
         @Override

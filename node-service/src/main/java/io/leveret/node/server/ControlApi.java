@@ -36,6 +36,7 @@ import io.leveret.node.control.resource.broker.DiagnosisResource;
 import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.MessageResource;
 import io.leveret.node.control.resource.broker.MoveResource;
+import io.leveret.node.control.resource.broker.OutcomeResource;
 import io.leveret.node.control.resource.broker.OverviewResource;
 import io.leveret.node.control.resource.broker.ParameterResource;
 import io.leveret.node.control.resource.broker.PauseResource;
@@ -178,6 +179,7 @@ final class ControlApi {
         new BackupResource(resources, leaders, running(broker -> broker.pool), executor, queues, vhosts).addTo(routes);
         new MoveResource(resources, running(broker -> broker.moves), authenticator, leaders, executor).addTo(routes);
         new BrowseResource(resources, clock, leaders).addTo(routes);
+        new OutcomeResource(resources, leaders, running(broker -> broker.unroutable)).addTo(routes);
         new TailResource(resources, leaders).addTo(routes);
         new LeaderResource(resources, planner).addTo(routes);
         new QuorumMemberResource(resources, planner).addTo(routes);

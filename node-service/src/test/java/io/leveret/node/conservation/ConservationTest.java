@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.simulation.Seeds;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,14 +44,23 @@ class ConservationTest {
     @Test
     void everyMessageIsAckedOrDiscardedByARule() {
         Set<String> reasons = new TreeSet<>();
+        Set<MessageOutcome> outcomes = EnumSet.noneOf(MessageOutcome.class);
+        int exactlyCheckedQueues = 0;
         for (long seed : SEEDS.all()) {
-            run(seed).publications.stream()
+            History history = run(seed);
+            outcomes.addAll(history.countedOutcomes);
+            exactlyCheckedQueues += history.exactlyCheckedQueues;
+            history.publications.stream()
                     .flatMap(message -> message.deliveries.stream())
                     .flatMap(delivery -> delivery.deaths.stream())
                     .forEach(death -> reasons.add(death.reason()));
         }
         if (SEEDS.all().size() >= SEEDS.usualRounds()) {
             assertThat(reasons).containsExactly("delivery_limit", "expired", "maxlen", "rejected");
+            assertThat(exactlyCheckedQueues).isPositive();
+            assertThat(outcomes)
+                    .map(MessageOutcome::word)
+                    .contains("acked", "dead_lettered", "expired", "maxlen", "refused", "duplicate");
         }
     }
 

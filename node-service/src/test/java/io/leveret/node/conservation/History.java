@@ -1,6 +1,8 @@
 package io.leveret.node.conservation;
 
+import io.leveret.model.view.MessageOutcome;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +21,10 @@ final class History {
     final List<Period> outages = new ArrayList<>();
     /** The beginning of each outage, in which work in progress may be lost or repeated. */
     final List<Period> failovers = new ArrayList<>();
+
+    // What the OutcomeChecker has covered. Not an input of the model.
+    final Set<MessageOutcome> countedOutcomes = EnumSet.noneOf(MessageOutcome.class);
+    int exactlyCheckedQueues;
 
     private final List<QueueHistory> byQueue;
     private final List<String> steps = new ArrayList<>();

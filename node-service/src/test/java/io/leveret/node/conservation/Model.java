@@ -1,5 +1,6 @@
 package io.leveret.node.conservation;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.conservation.Publication.Death;
 import io.leveret.node.conservation.Publication.Delivery;
@@ -8,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,30 @@ final class Model {
             case "maxlen" -> mayBeFull(queue, message);
             case "delivery_limit" -> mayExceedDeliveryLimit(queue, message);
             default -> message.wasSettled(queue, Settlement.REJECT) || mayHaveMoved(message);
+        };
+    }
+
+    /** Whether the queue's rules, and what clients and operators did, allow this outcome for the message. */
+    boolean permits(MessageOutcome outcome, QueueSpec queue, Publication message) {
+        boolean drops = !queue.hasDeadLetterExchange();
+        boolean isAtMostOnce = !drops && !queue.isAtLeastOnce();
+        Stream<QueueSpec> targets = queue.targets().stream().map(history.queues::get);
+        return switch (outcome) {
+            case ACKED -> message.wasSettled(queue, Settlement.ACK);
+            case DEAD_LETTERED -> !drops && (mayDie(queue, message) || message.wasSettled(queue, Settlement.REJECT));
+            case MOVED -> !history.of(queue).moves.isEmpty();
+            case DELETED, PURGED -> isDiscarded(queue, message);
+            case EXPIRED -> drops && mayExpire(queue, message);
+            case MAXLEN -> drops && mayBeFull(queue, message);
+            case REJECTED -> drops && message.wasSettled(queue, Settlement.REJECT);
+            case DELIVERY_LIMIT -> drops && mayExceedDeliveryLimit(queue, message);
+            case CYCLE -> isAtMostOnce && (history.isInRing(queue) || mayHaveMoved(message));
+            case TARGET_MISSING -> isAtMostOnce && targets.allMatch(target -> wasAbsent(target, message));
+            case TARGET_FULL -> isAtMostOnce && targets.anyMatch(target -> mayBeFull(target, message));
+            case REFUSED -> mayBeFull(queue, message);
+            case DUPLICATE -> queue.isDeduplicating();
+            case RECONCILED, OVERLOADED -> !history.outages.isEmpty();
+            case AUTO_ACKED, RELEASED, CORRUPT, UNROUTABLE, RETURNED -> false;
         };
     }
 

@@ -113,6 +113,7 @@ final class Node {
                 ClusterReplies.register(queues, transport, loop, dice),
                 vhostName -> null,
                 (vhostName, exchange, copies) -> {},
+                (exchange, message, isReturned) -> {},
                 pool);
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loop, dice, publishing));
         replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);

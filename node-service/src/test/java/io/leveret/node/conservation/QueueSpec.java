@@ -132,4 +132,8 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
     public String toString() {
         return name();
     }
+
+    boolean hasDeadLetterExchange() {
+        return arguments.containsKey("x-dead-letter-exchange");
+    }
 }

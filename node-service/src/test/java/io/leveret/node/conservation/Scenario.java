@@ -72,6 +72,7 @@ final class Scenario {
             drain(List.of());
             checkNothingRemains();
             checkDeliveries();
+            new OutcomeChecker(cluster, history).checkFinalCounts();
             return history;
         } catch (AssertionError | CompletionException e) {
             throw new AssertionError(e.getMessage() + "\n" + history.describe(), e);
@@ -90,6 +91,7 @@ final class Scenario {
                 runStep(dice.pick(kinds), dice.pick(history.queues));
             }
             scheduler.advance(dice.oneIn(50) ? 25_000 : dice.pick(0, 1, 3, 10, 50, 400, 1500));
+            new OutcomeChecker(cluster, history).checkBalances();
         }
         scheduler.advance(dice.pick(1000, 3000));
     }

@@ -254,6 +254,7 @@ class PermissionMatrixTest {
                 new Row("POST queues/{vhost}/{name}/browse", "/queues/%2F/queue/browse", "{}", "read:queue", null),
                 new Row("GET queues/{vhost}/{name}/moves", moves, "", "read:queue", null),
                 new Row("DELETE queues/{vhost}/{name}/moves", moves, "", "read:queue", null),
+                new Row("GET queues/{vhost}/{name}/discards", "/queues/%2F/queue/discards", "", "read:queue", null),
                 new Row("GET queues/{vhost}/{name}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
     }
 

@@ -3,6 +3,7 @@ package io.leveret.node.crosscluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.deadletter.ManualForwarder;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -119,7 +120,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     void ack(MessageId id) {
-        inBatch(() -> queue.settle(IdRangeSet.of(id)));
+        inBatch(() -> queue.settle(IdRangeSet.of(id), MessageOutcome.ACKED));
     }
 
     void purge() {
@@ -212,7 +213,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void settle(IdRangeSet ids) {
+    public void settle(IdRangeSet ids, MessageOutcome outcome) {
         throw unused();
     }
 

@@ -1,5 +1,7 @@
 package io.leveret.node.simulation;
 
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -235,6 +237,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (core != null) {
             scenarios().recordIf(Seams.holdsDeferredDrop(core, state), Scenario.RESTORED_BEFORE_DROP);
             served.endOfBatch();
+            checkBalance();
             if (node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce) {
                 queue.onCommitted(state.end(), state.end(), state.end());
             }
@@ -452,6 +455,18 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         return incompleteEpoch;
     }
 
+    private void checkBalance() {
+        QueueOutcomes counts = queue.ledger().outcomes();
+        if (counts.initial() + counts.totalIn() != counts.totalOut() + counts.messages()) {
+            throw new Violation("the counters do not add up: " + counts);
+        }
+    }
+
+    @Override
+    public void onRemoved(MessageOutcome outcome, long count) {
+        queue.ledger().add(outcome, count);
+    }
+
     private void checkNotPassive(String act) {
         if (replication().role() == VhostReplicationState.Role.PASSIVE) {
             throw new Violation("I12 a passive queue " + act + " a publish, which must wait at its origin");
@@ -459,9 +474,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void settle(IdRangeSet ids) {
+    public void settle(IdRangeSet ids, MessageOutcome outcome) {
         if (queue != null) {
-            queue.settle(ids);
+            queue.settle(ids, outcome);
         }
     }
 

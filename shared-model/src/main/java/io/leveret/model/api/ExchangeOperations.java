@@ -12,6 +12,8 @@ import io.leveret.model.control.PublishAnswer;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.control.Topology;
 import io.leveret.model.view.BindingView;
+import io.leveret.model.view.DiscardList;
+import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.model.view.ExchangeView;
 import java.util.List;
 
@@ -34,6 +36,11 @@ public final class ExchangeOperations {
             .forward(Tag.MANAGEMENT, "Deletes an exchange")
             .accepts(Query.IF_UNUSED)
             .audited(Audit.action("delete", "exchange"), GET);
+    public static final Operation<ExchangeOutcomes> OUTCOMES = get(
+                    "exchanges/{vhost}/{name}/outcomes", ExchangeOutcomes.class)
+            .forward(Tag.MANAGEMENT, "Counts the messages that an exchange could not route");
+    public static final Operation<DiscardList> DISCARDS = get("exchanges/{vhost}/{name}/discards", DiscardList.class)
+            .forward(Tag.MANAGEMENT, "A sample of the messages that an exchange could not route");
     public static final Operation<List<BindingView>> BINDINGS_FROM = list(
                     "exchanges/{vhost}/{name}/bindings/source", BindingView.class)
             .forward(Tag.MANAGEMENT, "Lists the bindings from an exchange")

@@ -37,6 +37,8 @@ public final class PeerOperations {
     public static final Operation<Object> LAGGING_MIRRORS = get("node/mirrors");
     public static final Operation<Object> MIRRORS = get("node/mirrors/{vhost}/{name}");
     public static final Operation<Void> SYNC_MIRRORS = post("node/mirror-sync", SyncRequest.class);
+    public static final Operation<Object> UNROUTABLE =
+            get("node/unroutable/{vhost}/{name}").operatorOnly();
     public static final Operation<Object> MOVES = get("node/moves/{vhost}/{name}");
     public static final Operation<Void> CANCEL_MOVE = delete("node/moves/{vhost}/{name}");
     public static final Operation<Void> CLOSE_CONNECTION = delete("node/connections/{name}");

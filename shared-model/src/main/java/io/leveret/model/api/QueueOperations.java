@@ -18,6 +18,8 @@ import io.leveret.model.control.QueueSample;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.view.DiscardList;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.model.view.QueueView;
 import java.util.List;
 
@@ -49,6 +51,10 @@ public final class QueueOperations {
                     "queues/{vhost}/{name}/bindings", BindingView.class)
             .forward(Tag.MANAGEMENT, "Lists the bindings of a queue")
             .accepts(Query.PAGED);
+    public static final Operation<QueueOutcomes> OUTCOMES = get("queues/{vhost}/{name}/outcomes", QueueOutcomes.class)
+            .forward(Tag.MANAGEMENT, "Counts how messages have entered and left a queue");
+    public static final Operation<DiscardList> DISCARDS = get("queues/{vhost}/{name}/discards", DiscardList.class)
+            .forward(Tag.MANAGEMENT, "A sample of the messages that a queue has discarded or declined");
     public static final Operation<Void> PURGE = delete("queues/{vhost}/{name}/contents")
             .refusesIgnored(Selectors.MESSAGES)
             .refusesIgnored(Selectors.COUNT)

@@ -108,6 +108,11 @@ final class DeadLetterBacklog {
         groups.values().forEach(ParkedGroup::requestSweep);
     }
 
+    /** Whether any dead letters wait for a change of the definitions, rather than for a target. */
+    boolean hasUnroutable() {
+        return groups.containsKey(Set.<TargetQueue>of());
+    }
+
     boolean hasParked() {
         return !groups.isEmpty();
     }

@@ -1,8 +1,12 @@
 package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.deadletter.RouteResolver.Route;
 import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +48,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final RouteResolver.Services services;
     private final Definitions definitions;
     private final QueueName queue;
     private final long incarnation;
+    private final boolean isDelayQueue;
     private final SerialExecutor executor;
     private final DeadLetterStore store;
     private final RouteResolver routes;
@@ -61,6 +68,16 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     /** Unroutable dead letters to route again once this node has the latest definitions. */
     private final List<Loaded> awaitingCatchUp = new ArrayList<>();
 
+    /** Dead letters that a full target has refused permanently. They may still wait for other targets. */
+    private final IdBitmap refusedIds = new IdBitmap();
+
+    /** Why the last dead letter was parked without a target, and the queue that was too small for it, if any. */
+    private DeadLetterBlockage.Kind unroutableKind = DeadLetterBlockage.Kind.NO_ROUTE;
+
+    private @Nullable String undersizedTarget;
+
+    private boolean wasBlocked;
+    private long blockedTicks;
     private long discardedCount;
     private boolean isBlockageLogged;
     private boolean isCatchingUp;
@@ -75,6 +92,8 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             DeadLetterSource source,
             SerialExecutor executor,
             DeadLetterStore store) {
+        this.services = services;
+        this.isDelayQueue = QueueKind.of(queue) == QueueKind.DELAY;
         this.definitions = services.definitions();
         this.queue = queue;
         this.incarnation = source.incarnation();
@@ -134,13 +153,19 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         String cause = route == null ? "no queue is bound for them" : "they would cycle without a rejection";
         if (routes.isAtLeastOnce()) {
             logBlockage(cause);
+            unroutableKind = route == null ? DeadLetterBlockage.Kind.NO_ROUTE : DeadLetterBlockage.Kind.CYCLE;
+            undersizedTarget = null;
             park(attempt);
         } else if (route == null && !attempt.isCaughtUp) {
             awaitingCatchUp.add(letter);
             catchUp();
+        } else if (isDelayQueue) {
+            logDiscard(cause);
+            services.vhosts().recordUnroutable(DelayQueue.exchangeOf(queue), letter.message);
+            complete(attempt, MessageOutcome.UNROUTABLE);
         } else {
             logDiscard(cause);
-            complete(attempt, false);
+            complete(attempt, route == null ? MessageOutcome.TARGET_MISSING : MessageOutcome.CYCLE);
         }
     }
 
@@ -228,7 +253,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             park(attempt);
         } else {
             notifier.onCompleted(attempt.id, route.queues());
-            complete(attempt, nackedBy.isEmpty());
+            complete(attempt, isDelayQueue ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
         }
     }
 
@@ -239,6 +264,8 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         String name = "queue '" + target.handle.name().value() + "'";
         if (isFull && !routes.isAtLeastOnce()) {
             logDiscard(name + " is full");
+            refusedIds.add(attempt.id);
+            attempt.refusedBy = target.handle.name().value();
             target.onCompleted();
             return false;
         }
@@ -246,9 +273,12 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         attempt.isResent = true;
         boolean isOnlyTarget = attempt.sentTo.size() == 1 && attempt.remaining().isEmpty();
         if (isFull && isOnlyTarget && bodyBytes > settings.maxLengthBytes()) {
+            unroutableKind = DeadLetterBlockage.Kind.TARGET_FULL;
+            undersizedTarget = target.handle.name().value();
             target.onCompleted();
             return true;
         }
+        target.isFull = isFull;
         target.onFailed(executor, () -> {
             backlog.onCapacityChanged();
             store.wakeUp();
@@ -262,9 +292,32 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         loader.release(attempt);
     }
 
-    private void complete(SendAttempt attempt, boolean isConfirmed) {
+    private void complete(SendAttempt attempt, MessageOutcome outcome) {
         loader.release(attempt);
-        store.complete(attempt.id, isConfirmed);
+        store.complete(
+                attempt.id, refusedIds.remove(attempt.id) ? MessageOutcome.TARGET_FULL : outcome, attempt.refusedBy);
+    }
+
+    @Override
+    public @Nullable DeadLetterBlockage blockage() {
+        long millis = TimeUnit.NANOSECONDS.toMillis(blockedTicks * TICK_NANOS);
+        for (TargetQueue target : targets.values()) {
+            DeadLetterBlockage.Kind kind = target.blockage();
+            if (kind != null) {
+                return new DeadLetterBlockage(
+                        kind, routes.exchange(), target.handle.name().value(), millis);
+            }
+        }
+        return backlog.hasUnroutable()
+                ? new DeadLetterBlockage(unroutableKind, routes.exchange(), undersizedTarget, millis)
+                : null;
+    }
+
+    /** A single tick without a blockage does not end it, because a retry may just be in flight. */
+    private void updateBlockedTime() {
+        boolean isBlocked = blockage() != null;
+        blockedTicks = isBlocked || (wasBlocked && store.count() > 0 && !targets.isEmpty()) ? blockedTicks + 1 : 0;
+        wasBlocked = isBlocked;
     }
 
     private void logBlockage(String cause) {
@@ -314,6 +367,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         if (backlog.tick()) {
             store.wakeUp();
         }
+        updateBlockedTime();
         isBlockageLogged &= backlog.hasParked();
         scheduleTickIfBusy();
     }

@@ -73,6 +73,13 @@ final class RouteResolver {
         return isAtLeastOnce;
     }
 
+    /** Returns the dead-letter exchange, or null if the queue has lost it. */
+    @Nullable
+    String exchange() {
+        refresh();
+        return target == null ? null : target.exchange();
+    }
+
     /** Returns whether the definitions have changed since the last call. */
     boolean pollChanged() {
         refresh();

@@ -35,6 +35,10 @@ final class SendAttempt {
     /** Whether a copy was withdrawn from a target without a leader, so that its nack does not mean "full". */
     boolean isAborted;
 
+    /** The name of a full target whose copy was discarded in this attempt. */
+    @Nullable
+    String refusedBy;
+
     private Set<TargetQueue> remaining;
 
     SendAttempt(MessageId id, @Nullable ParkedGroup group, boolean isFirstInLine) {

@@ -1,9 +1,11 @@
 package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.Backoff;
+import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flow control between a source queue and one target of its dead letters. After a refusal it backs off, and then
@@ -17,6 +19,9 @@ final class TargetQueue {
 
     /** The number of dead letters that were routed to this queue, and have yet to be sent or resent. */
     long waitingCount;
+
+    /** Whether its last refusal was due to a length limit. */
+    boolean isFull;
 
     private int inFlightCount;
     private long window = Integer.MAX_VALUE;
@@ -43,6 +48,18 @@ final class TargetQueue {
 
     boolean isIdle() {
         return inFlightCount == 0 && waitingCount == 0;
+    }
+
+    /** Returns why dead letters wait for this queue, or null if it takes them. */
+    DeadLetterBlockage.@Nullable Kind blockage() {
+        if (isIdle() || handle.isDeleted()) {
+            return null;
+        } else if (!handle.hasLeader() || handle.isStalled()) {
+            return DeadLetterBlockage.Kind.TARGET_UNAVAILABLE;
+        } else if (retries == 0) {
+            return null;
+        }
+        return isFull ? DeadLetterBlockage.Kind.TARGET_FULL : DeadLetterBlockage.Kind.TARGET_UNAVAILABLE;
     }
 
     void onSent() {

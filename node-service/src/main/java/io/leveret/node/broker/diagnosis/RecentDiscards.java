@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * diagnosis period. All durations are in milliseconds.
  *
  * @param count the number of discards in the last {@code windowMillis}
- * @param windowMillis at most about two periods, and no more than the time since the run began
+ * @param windowMillis a few periods at most, and no more than the time since the run began
  * @param runMillis the time from the run's first discard to its latest; near 0 for a single burst
  * @param idleMillis the time since the latest discard
  * @param cause the setting behind the latest sampled discard, or null if it is unknown

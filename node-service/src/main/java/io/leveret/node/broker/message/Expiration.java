@@ -3,7 +3,7 @@ package io.leveret.node.broker.message;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the expiration property: a whole number of milliseconds, ten years at most. */
+/** Parses and validates the expiration property: a whole number of milliseconds, ten years at most. */
 public final class Expiration {
     private static final BigInteger MAX_MILLIS = BigInteger.valueOf(315_360_000_000L);
 
@@ -33,5 +33,16 @@ public final class Expiration {
             return "{value_negative," + value + "}";
         }
         return value.compareTo(MAX_MILLIS) > 0 ? "{value_too_large," + value + "}" : null;
+    }
+
+    /** Returns a message's TTL, or {@link Long#MAX_VALUE} if it is absent or invalid. Not all publishers validate it. */
+    public static long millis(MessageProperties properties) {
+        String text = properties.expiration();
+        try {
+            long millis = text == null ? -1 : Long.parseLong(text);
+            return millis < 0 ? Long.MAX_VALUE : millis;
+        } catch (NumberFormatException e) {
+            return Long.MAX_VALUE;
+        }
     }
 }

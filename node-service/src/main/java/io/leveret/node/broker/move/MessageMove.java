@@ -114,7 +114,7 @@ final class MessageMove {
     }
 
     private void open() {
-        whenDone(moveSource.open(), ignored -> startNextBatch());
+        whenDone(moveSource.open(confirms.ackOutcome()), ignored -> startNextBatch());
     }
 
     private void startNextBatch() {

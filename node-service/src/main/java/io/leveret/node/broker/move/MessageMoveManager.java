@@ -3,6 +3,7 @@ package io.leveret.node.broker.move;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.vhost.BrokerException;
@@ -84,7 +85,9 @@ public final class MessageMoveManager {
         MessageMove move = new MessageMove(
                 subject,
                 new DestinationResolver(vhost, source, request, definitions, clock),
-                vhosts.newPublisher(loop, false),
+                vhosts.newMovePublisher(
+                        loop,
+                        request.action().equals(MoveRequest.DELETE) ? MessageOutcome.DELETED : MessageOutcome.MOVED),
                 new MoveContext(loop, worker, pool.share(MessagePool.Use.JOBS), clock),
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), subject),
                 permissionCheck);

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.move;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
@@ -62,8 +63,8 @@ final class MoveSource implements Subscriber {
 
     record Delivery(int number, Message message, boolean isRedelivered) {}
 
-    CompletionStage<?> open() {
-        return queue.subscribe(this, SubscriptionOptions.forMove())
+    CompletionStage<?> open(MessageOutcome outcome) {
+        return queue.subscribe(this, SubscriptionOptions.forMove(outcome))
                 .thenAcceptAsync(opened -> subscription = opened, executor);
     }
 

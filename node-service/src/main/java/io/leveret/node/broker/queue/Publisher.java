@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,16 @@ public interface Publisher {
 
     /** Whether the publishes move existing messages, which a queue must accept even if it knows their keys. */
     default boolean bypassesDeduplication() {
+        return false;
+    }
+
+    /** Returns how queues count the messages that this publisher {@linkplain QueueHandle#settle settles}. Constant. */
+    default MessageOutcome ackOutcome() {
+        return MessageOutcome.ACKED;
+    }
+
+    /** Whether the publish that is being sent returns to its client if it is unroutable. */
+    default boolean isMandatory() {
         return false;
     }
 

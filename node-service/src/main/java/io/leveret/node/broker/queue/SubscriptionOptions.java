@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.view.MessageOutcome;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ public record SubscriptionOptions(
         Map<String, Object> arguments,
         Purpose purpose,
         @Nullable String clientName) {
+
+    /** Distinguishes a deletion from other moves. Older leaders could not decode a further {@link Purpose}. */
+    private static final String DELETION_TAG = "delete";
 
     /** Who receives the messages. Only clients are affected by a pause and by delayed retry. */
     public enum Purpose {
@@ -55,7 +59,21 @@ public record SubscriptionOptions(
 
     /** Returns the options of a move, whose subscription ends when the leader changes. */
     public static SubscriptionOptions forMove() {
+        return forMove(MessageOutcome.MOVED);
+    }
+
+    /** @param outcome {@code MOVED} or {@code DELETED} */
+    public static SubscriptionOptions forMove(MessageOutcome outcome) {
+        String tag = outcome == MessageOutcome.DELETED ? DELETION_TAG : "move";
         return new SubscriptionOptions(
-                "move", "move", false, false, 0, true, Map.of("x-cancel-on-ha-failover", true), Purpose.MOVE, null);
+                "move", tag, false, false, 0, true, Map.of("x-cancel-on-ha-failover", true), Purpose.MOVE, null);
+    }
+
+    /** Returns how the queue counts the messages that this subscriber acks. */
+    public MessageOutcome ackOutcome() {
+        if (purpose != Purpose.MOVE) {
+            return MessageOutcome.ACKED;
+        }
+        return consumerTag.equals(DELETION_TAG) ? MessageOutcome.DELETED : MessageOutcome.MOVED;
     }
 }

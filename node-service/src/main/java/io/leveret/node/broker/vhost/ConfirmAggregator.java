@@ -1,5 +1,6 @@
 package io.leveret.node.broker.vhost;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.PublishTargets;
@@ -31,6 +32,7 @@ public final class ConfirmAggregator implements Publisher {
     private final MessagePool pool;
     private final boolean isResentByOthers;
     private final @Nullable DeadLetterSource source;
+    private final MessageOutcome ackOutcome;
     private final Map<Long, InFlightCopy> inFlight = new HashMap<>();
     private final PublishTargets targets = new PublishTargets();
     private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>(0);
@@ -49,11 +51,16 @@ public final class ConfirmAggregator implements Publisher {
     private boolean bypassesDeduplication;
 
     ConfirmAggregator(
-            SerialExecutor executor, MessagePool pool, boolean isResentByOthers, @Nullable DeadLetterSource source) {
+            SerialExecutor executor,
+            MessagePool pool,
+            boolean isResentByOthers,
+            @Nullable DeadLetterSource source,
+            MessageOutcome ackOutcome) {
         this.executor = executor;
         this.pool = pool;
         this.isResentByOthers = isResentByOthers;
         this.source = source;
+        this.ackOutcome = ackOutcome;
     }
 
     private record InFlightCopy(Outcome outcome, @Nullable QueueHandle queue) {
@@ -261,5 +268,10 @@ public final class ConfirmAggregator implements Publisher {
     @Override
     public @Nullable DeadLetterSource deadLetterSource() {
         return source;
+    }
+
+    @Override
+    public MessageOutcome ackOutcome() {
+        return ackOutcome;
     }
 }

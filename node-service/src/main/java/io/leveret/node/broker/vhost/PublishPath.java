@@ -215,6 +215,10 @@ public final class PublishPath {
                 : routed.message();
         if (source.has(Rule.STATISTICS)) {
             requireNonNull(user).counts.recordPublish(vhost, message.exchange(), queues.size());
+            if (routed.destinationCount() == 0) {
+                boolean isReturned = source == PublishSource.HTTP || publisher.isMandatory();
+                services.unroutable().add(new ExchangeName(vhost, message.exchange()), message, isReturned);
+            }
         }
         // Do not trace a trace message that a shovel republishes, because that could loop forever.
         if (source.has(Rule.TRACING)

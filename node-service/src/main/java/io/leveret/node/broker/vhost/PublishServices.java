@@ -1,6 +1,8 @@
 package io.leveret.node.broker.vhost;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.MessagePool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,16 @@ public record PublishServices(
         ReplyRoutes replies,
         Function<VhostName, @Nullable String> blockedReason,
         PublishRecorder totals,
+        UnroutableRecorder unroutable,
         MessagePool memory) {
     @FunctionalInterface
     public interface PublishRecorder {
         void recordPublish(VhostName vhost, String exchange, int queueCount);
+    }
+
+    /** Records messages that reached no queue. Thread-safe. */
+    @FunctionalInterface
+    public interface UnroutableRecorder {
+        void add(ExchangeName exchange, Message message, boolean isReturned);
     }
 }

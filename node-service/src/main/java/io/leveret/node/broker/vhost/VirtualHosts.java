@@ -1,6 +1,8 @@
 package io.leveret.node.broker.vhost;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
@@ -51,11 +53,21 @@ public final class VirtualHosts {
 
     /** Creates a publisher for use within the broker. See {@link ConfirmAggregator#isResentByOthers}. */
     public ConfirmAggregator newPublisher(SerialExecutor executor, boolean isResentByOthers) {
-        return new ConfirmAggregator(executor, memory(), isResentByOthers, null);
+        return new ConfirmAggregator(executor, memory(), isResentByOthers, null, MessageOutcome.ACKED);
+    }
+
+    /** Creates the publisher of a move, whose source queue counts the removed messages under the given outcome. */
+    public ConfirmAggregator newMovePublisher(SerialExecutor executor, MessageOutcome outcome) {
+        return new ConfirmAggregator(executor, memory(), false, null, outcome);
     }
 
     public ConfirmAggregator newDeadLetterPublisher(SerialExecutor executor, DeadLetterSource source) {
-        return new ConfirmAggregator(executor, memory(), true, source);
+        return new ConfirmAggregator(executor, memory(), true, source, MessageOutcome.ACKED);
+    }
+
+    /** Records a delayed message that had no route when it was due. */
+    public void recordUnroutable(ExchangeName exchange, Message message) {
+        services.publishing().unroutable().add(exchange, message, false);
     }
 
     private MessagePool memory() {

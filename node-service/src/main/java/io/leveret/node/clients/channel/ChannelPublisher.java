@@ -67,6 +67,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private long currentNumber;
 
     private boolean mayCurrentLinger;
+    private boolean isCurrentMandatory;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
@@ -283,10 +284,16 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
             returnOrDrop(publish.isMandatory(), message, routed.replies().isEmpty());
         }
         currentNumber = number;
+        isCurrentMandatory = publish.isMandatory();
         publishPath.send(this, this, routed, false);
         confirms.onRouted(number, routed.destinationCount());
         scheduleBatchEnd();
         context.readingGate().onPublished(mayCurrentLinger);
+    }
+
+    @Override
+    public boolean isMandatory() {
+        return isCurrentMandatory;
     }
 
     @Override

@@ -77,8 +77,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     private PublisherOrigin open(Publisher publisher) {
-        long number = context.nextChannelNumber()
-                | (publisher.bypassesDeduplication() ? ChannelKey.BYPASSES_DEDUPLICATION : 0);
+        long number = context.nextChannelNumber() | ChannelKey.flagsOf(publisher);
         ChannelKey channel = new ChannelKey(context.localNodeNumber(), context.boot(), number);
         PublisherOrigin origin = new PublisherOrigin(route.incarnation(), publisher, channel, context, this);
         byPublisher.put(publisher, origin);

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
+import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -443,6 +444,10 @@ public final class LocalReplicas {
     /** Returns the cumulative counters of all local leaders. May be called from any thread. */
     public LeaderTotals totals() {
         return context.totals;
+    }
+
+    public OutcomeRegistry outcomes() {
+        return context.outcomes;
     }
 
     private @Nullable LocalReplica find(QueueName name) {

@@ -7,6 +7,7 @@ import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.browse.QueueReader;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
+import io.leveret.node.broker.queue.core.MessageLedger;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueTail;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the control API access to the queues that this node leads. Implemented by the replication layer. */
@@ -50,6 +52,9 @@ public interface LocalLeaders {
 
     /** Returns the input for a diagnosis of each of the queues that this node leads, unless it is empty. */
     CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues);
+
+    /** Reads the queue's ledger on its event loop. Fails unless this node is its leader in the given epoch. */
+    <T> CompletionStage<T> readLedger(QueuePlacement queue, Function<MessageLedger, T> reader);
 
     /** Returns the event loop of the queue's local replica, or null if there is none. */
     @Nullable

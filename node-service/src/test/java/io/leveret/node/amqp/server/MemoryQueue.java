@@ -128,7 +128,7 @@ public final class MemoryQueue implements QueueHandle {
     @Override
     public void settle(Publisher publisher, long number, IdRangeSet ids) {
         hand(publisher.executor(), () -> {
-            leader.settle(ids);
+            leader.settle(ids, publisher.ackOutcome());
             Runnable answer =
                     () -> executor.handOver(publisher.executor(), () -> publisher.onPublishResult(number, true));
             if (isStuck) {

@@ -11,6 +11,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.message.CcHeaders;
@@ -126,8 +127,8 @@ class DeadLetterRouterTest {
         }
 
         @Override
-        public void complete(MessageId id, boolean isConfirmed) {
-            committed.add(isConfirmed ? "confirmed" : "discarded");
+        public void complete(MessageId id, MessageOutcome outcome, String target) {
+            committed.add(outcome.category() == MessageOutcome.Category.REMOVED ? "confirmed" : "discarded");
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -35,7 +36,7 @@ public final class ManualForwarder implements DeadLetterForwarder {
     private void confirm(SendAttempt attempt) {
         if (!isClosed) {
             loader.release(attempt);
-            store.complete(attempt.id, true);
+            store.complete(attempt.id, MessageOutcome.DEAD_LETTERED, null);
         }
     }
 

@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ class ConfirmAggregatorTest extends VhostFixture {
             .toList();
 
     private ConfirmAggregator publishToFanout(int count, boolean isContinuedByOthers) {
-        ConfirmAggregator confirms = new ConfirmAggregator(loop, pool, isContinuedByOthers, null);
+        ConfirmAggregator confirms = new ConfirmAggregator(loop, pool, isContinuedByOthers, null, MessageOutcome.ACKED);
         for (int i = 0; i < count; i++) {
             RoutedMessage routed = new RoutedMessage(message("", "key" + i), List.copyOf(fanout));
             confirms.publish(vhost.publishPath(PublishSource.MOVE), routed, false, refusing -> {});

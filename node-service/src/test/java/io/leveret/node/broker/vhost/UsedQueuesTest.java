@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.queue.PublishTargets;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ class UsedQueuesTest {
             queue.isDeleted = true;
         }
 
-        used.close(new ConfirmAggregator(new ManualExecutor(new ArrayList<>()), new MessagePool(() -> 0), false, null));
+        used.close(new ConfirmAggregator(
+                new ManualExecutor(new ArrayList<>()), new MessagePool(() -> 0), false, null, MessageOutcome.ACKED));
 
         assertThat(lasting.closedPublishers).isOne();
         assertThat(brief).filteredOn(each -> each.closedPublishers > 0).hasSizeLessThan(20);

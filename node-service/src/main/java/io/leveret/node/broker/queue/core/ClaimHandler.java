@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 
 /**
@@ -79,8 +80,8 @@ final class ClaimHandler {
         }
         Purpose purpose = subscription.options().purpose();
         claim.requeued().forEach(requeue -> settlements.repeat(requeue, purpose));
-        settle(claim.acked(), Settlement.ACK, purpose);
-        settle(claim.rejected(), Settlement.REJECT, purpose);
+        settle(claim.acked(), Settlement.ACK, subscription.options());
+        settle(claim.rejected(), Settlement.REJECT, subscription.options());
         UnsettledDeliveries held = claim.held();
         for (int slot = held.slotOf(1); slot < held.end(); slot++) {
             if (held.isUnsettled(slot) && readySet.take(held.epoch(slot), held.index(slot))) {
@@ -93,13 +94,13 @@ final class ClaimHandler {
         }
     }
 
-    private void settle(IdRangeSet ids, Settlement settlement, Purpose purpose) {
+    private void settle(IdRangeSet ids, Settlement settlement, SubscriptionOptions options) {
         IdRangeSet present = live.filterPresent(ids);
         for (int range = 0; range < present.rangeCount(); range++) {
             long epoch = present.epoch(range);
             for (long index = present.firstIndex(range); index <= present.lastIndex(range); index++) {
                 if (readySet.take(epoch, index)) {
-                    settlements.settle(epoch, index, settlement, purpose);
+                    settlements.settle(epoch, index, settlement, options);
                 }
             }
         }

@@ -1,8 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the messages of a {@link DeadLetterStore} to their targets. Called on the queue's executor. */
 public interface DeadLetterForwarder {
@@ -14,6 +16,11 @@ public interface DeadLetterForwarder {
 
     /** Returns a view of the dead letters that are being read, or wait for a target's response. */
     Set<MessageId> inFlight();
+
+    /** Returns why dead letters are waiting, or null if nothing blocks them. */
+    default @Nullable DeadLetterBlockage blockage() {
+        return null;
+    }
 
     /**
      * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The target

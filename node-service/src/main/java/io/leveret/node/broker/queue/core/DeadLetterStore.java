@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.runtime.MessagePool;
@@ -18,8 +19,8 @@ public interface DeadLetterStore extends BodyReader {
     /** Returns how often a queue with delayed retry has delivered the message, and 0 for other queues. */
     long attempts(MessageId id);
 
-    /** Removes a dead letter from the queue. Unless {@code isConfirmed}, it was discarded. */
-    void complete(MessageId id, boolean isConfirmed);
+    /** Removes a dead letter from the queue. {@code target} is the full queue that refused it, if known. */
+    void complete(MessageId id, MessageOutcome outcome, @Nullable String target);
 
     /** Requests a call of {@link DeadLetterForwarder#sendWaiting}. */
     void wakeUp();

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
@@ -336,7 +337,7 @@ final class DeliveryLoop {
         counters.recordDelivery(subscription.options(), isRedelivered);
         flow.beforeDelivery(subscription);
         if (subscription.options().isNoAck()) {
-            settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
+            settleBatch.add(epoch, index, MessageOutcome.AUTO_ACKED);
         }
         subscription.deliver(deliveryCounter.withDeliveryCount(message, epoch, index), epoch, index, isRedelivered);
         if ((wasReadBack || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {

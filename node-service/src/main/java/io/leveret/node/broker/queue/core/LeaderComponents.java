@@ -8,6 +8,7 @@ import java.util.function.IntSupplier;
 /** Wires the components that a {@link QueueLeader} shares with its {@link DeliveryLoop}. Owned by the queue's executor. */
 final class LeaderComponents {
     final QueueCounters counters = new QueueCounters();
+    final MessageLedger ledger;
     final ReadySet readySet;
     final ReadAhead readAhead;
     final SettleBatch settleBatch;
@@ -29,7 +30,8 @@ final class LeaderComponents {
         MessageId lastInherited = deps.inheritance().lastId();
         readySet = new ReadySet(live, lastInherited, deps.inheritance().deliveredIds());
         readAhead = new ReadAhead(executor, deps.limits(), live, deps.reader(), deps.memory(), scheduleTurn);
-        settleBatch = new SettleBatch(deps.log());
+        ledger = new MessageLedger(deps, settings);
+        settleBatch = new SettleBatch(deps.log(), live, ledger);
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
         deadLetters = new PendingDeadLetters(deps, readySet, settleBatch, deliveryCounter, settings, scheduleTurn);
         deadLetters.resumeAll();
@@ -50,6 +52,7 @@ final class LeaderComponents {
     }
 
     void configure(QueueSettings settings) {
+        ledger.configure(settings);
         remover.configure(settings);
         deadLetters.configure(settings);
         deliveryCounter.configure(settings);
@@ -61,6 +64,7 @@ final class LeaderComponents {
     }
 
     void close() {
+        ledger.close();
         readAhead.close();
         gate.close();
         deadLetters.close();

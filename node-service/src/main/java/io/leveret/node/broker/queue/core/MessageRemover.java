@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.DelayHeader;
+import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
@@ -66,10 +67,7 @@ final class MessageRemover {
         }
         long ttl = settings.messageTtlMillis();
         if (hasProperty(message, Property.EXPIRATION)) {
-            String text = MessageProperties.of(message).expiration();
-            if (text != null) {
-                ttl = Math.min(ttl, parseTtl(text));
-            }
+            ttl = Math.min(ttl, Expiration.millis(MessageProperties.of(message)));
         }
         return deadlineAfter(ttl);
     }
@@ -80,16 +78,6 @@ final class MessageRemover {
         }
         long deadline = clock.currentTimeMillis() + millis;
         return deadline < millis ? LiveMessage.NEVER : deadline; // the sum overflows for a very large TTL
-    }
-
-    /** Parses a TTL; an invalid one means unlimited. Channels validate TTLs, but other publishers may not. */
-    private static long parseTtl(String text) {
-        try {
-            long millis = Long.parseLong(text);
-            return millis < 0 ? QueueSettings.UNLIMITED : millis;
-        } catch (NumberFormatException e) {
-            return QueueSettings.UNLIMITED;
-        }
     }
 
     void onPublished(MessageId id, long deadline) {

@@ -1,5 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
@@ -82,7 +84,7 @@ final class PendingDeadLetters implements DeadLetterStore {
     /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
     void add(long epoch, long index, Reason reason) {
         if (!settings.hasDeadLetterExchange()) {
-            settleBatch.add(epoch, index, reason);
+            settleBatch.add(epoch, index, toDiscardReason(reason));
             deps.deadLetterSink().onDropped(reason);
             return;
         }
@@ -95,6 +97,16 @@ final class PendingDeadLetters implements DeadLetterStore {
         }
         deps.deadLetterSink().onDeadLettered(reason);
         enqueue(epoch, index);
+    }
+
+    private static MessageOutcome toDiscardReason(Reason reason) {
+        return switch (reason) {
+            case EXPIRED -> MessageOutcome.EXPIRED;
+            case OVERFLOW -> MessageOutcome.MAXLEN;
+            case REJECTED -> MessageOutcome.REJECTED;
+            case DELIVERY_LIMIT -> MessageOutcome.DELIVERY_LIMIT;
+            default -> throw new IllegalArgumentException("not a reason for dead-lettering: " + reason);
+        };
     }
 
     private void enqueue(long epoch, long index) {
@@ -152,6 +164,12 @@ final class PendingDeadLetters implements DeadLetterStore {
                 && live.setDeadLetter(id.epoch(), id.index(), false);
     }
 
+    /** Returns why dead letters are waiting, or null if nothing blocks them. */
+    @Nullable
+    DeadLetterBlockage blockage() {
+        return forwarder == null || count() == 0 ? null : forwarder.blockage();
+    }
+
     boolean hasInFlight() {
         return forwarder != null && !forwarder.inFlight().isEmpty();
     }
@@ -196,11 +214,11 @@ final class PendingDeadLetters implements DeadLetterStore {
     }
 
     @Override
-    public void complete(MessageId id, boolean isConfirmed) {
+    public void complete(MessageId id, MessageOutcome outcome, @Nullable String target) {
         live.setDeadLetter(id.epoch(), id.index(), false);
-        settleBatch.add(id.epoch(), id.index(), Reason.DEAD_LETTERED);
+        settleBatch.add(id.epoch(), id.index(), outcome, target);
         settlingIds.add(id.epoch(), id.index());
-        if (isConfirmed) {
+        if (outcome == MessageOutcome.DEAD_LETTERED) {
             deps.deadLetterSink().onConfirmed();
         }
         wakeUp();

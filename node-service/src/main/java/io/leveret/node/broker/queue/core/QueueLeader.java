@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -167,7 +168,11 @@ public final class QueueLeader {
         if (!settings.mayRefusePublishes() || remover.fits(message, 0) || loop.makeRoomFor(message)) {
             return append(message, publishId, floor, isResent, remover.computeDeadline(message));
         }
-        return settings.isDeadLetteringRefused() ? deadLetterRefused(message, publishId, isResent) : null;
+        MessageId id = settings.isDeadLetteringRefused() ? deadLetterRefused(message, publishId, isResent) : null;
+        if (id == null) {
+            ledger().onDeclined(MessageOutcome.REFUSED, message);
+        }
+        return id;
     }
 
     /**
@@ -178,6 +183,7 @@ public final class QueueLeader {
         PublishId origin = publishId != null && publishId.node() == PublishId.DEAD_LETTER_NODE ? publishId : null;
         MessageId id = log.append(new QueueEvent.Published(
                 message.withPublishId(origin), origin, 0, isResent, 0, remover.computeDeadline(message)));
+        ledger().onReceived();
         readySet.take(id.epoch(), id.index());
         deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
         scheduleTurn();
@@ -228,6 +234,7 @@ public final class QueueLeader {
                 keys.newKey(message),
                 acceptTimes.sample(message)));
         components.counters.published++;
+        ledger().onReceived();
         remover.onPublished(id, deadline);
         loop.onPublished(id);
         return id;
@@ -236,6 +243,7 @@ public final class QueueLeader {
     /** Called when an older message was recovered from another replica, to make it available for delivery. */
     public void onMerged(MessageId id) {
         executor.assertInExecutor();
+        ledger().onRecovered();
         readySet.onMerged(id);
         deadLetters.resume(id);
         keys.addKeyOf(id);
@@ -373,15 +381,15 @@ public final class QueueLeader {
     }
 
     /**
-     * Acks the messages of a transaction by id, regardless of which leader delivered them. Ids that are already settled
+     * Removes the messages of a transaction or move by id, regardless of which leader delivered them. Settled ids
      * are ignored. Pending acks and rejections from consumers are logged first.
      */
-    public void settle(IdRangeSet ids) {
+    public void settle(IdRangeSet ids, MessageOutcome outcome) {
         executor.assertInExecutor();
         settleBatch.flush();
         IdRangeSet presentIds = live.filterPresent(ids);
         if (!presentIds.isEmpty()) {
-            log.append(new QueueEvent.Settled(presentIds, QueueEvent.Reason.ACKED));
+            settleBatch.remove(presentIds, outcome);
             scheduleTurn();
         }
     }
@@ -401,7 +409,7 @@ public final class QueueLeader {
         long count = readySet.queuedCount();
         if (count > 0) {
             components.deliveryCounter.flush();
-            log.append(new QueueEvent.Purged(readySet.queuedIds()));
+            settleBatch.remove(readySet.queuedIds(), MessageOutcome.PURGED);
             components.retries.compact();
             components.flow.update();
         }
@@ -427,6 +435,10 @@ public final class QueueLeader {
         settleBatch.flush();
         return new QueueCounts(
                 readySet.count(), live.count() - readySet.queuedCount(), consumers.count(), live.retryingCount());
+    }
+
+    public MessageLedger ledger() {
+        return components.ledger;
     }
 
     public long readyCount() {

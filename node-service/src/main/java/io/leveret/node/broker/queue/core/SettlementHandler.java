@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,11 +51,10 @@ final class SettlementHandler {
     /** Settles the deliveries in from..to that are still unsettled. */
     void settle(SubscriptionState subscription, long from, long to, Settlement settlement) {
         UnsettledDeliveries deliveries = subscription.deliveries();
-        Purpose purpose = subscription.options().purpose();
         int heldBefore = deliveries.count();
         for (int slot = deliveries.slotOf(from); slot < deliveries.end() && deliveries.number(slot) <= to; slot++) {
             if (deliveries.isUnsettled(slot)) {
-                settle(deliveries.epoch(slot), deliveries.index(slot), settlement, purpose);
+                settle(deliveries.epoch(slot), deliveries.index(slot), settlement, subscription.options());
                 if (settlement.isRequeue()) {
                     flow.onRequeued(
                             subscription.options(), new MessageId(deliveries.epoch(slot), deliveries.index(slot)));
@@ -69,12 +69,12 @@ final class SettlementHandler {
     }
 
     /** Settles an unacked message. */
-    void settle(long epoch, long index, Settlement settlement, Purpose purpose) {
+    void settle(long epoch, long index, Settlement settlement, SubscriptionOptions options) {
         if (settlement.isRequeue()) {
-            requeue(epoch, index, settlement, purpose);
+            requeue(epoch, index, settlement, options.purpose());
         } else if (settlement == Settlement.ACK) {
             counters.acked++;
-            settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
+            settleBatch.add(epoch, index, options.ackOutcome());
         } else {
             deadLetters.add(epoch, index, QueueEvent.Reason.REJECTED);
         }

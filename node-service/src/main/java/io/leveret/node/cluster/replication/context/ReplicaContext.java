@@ -1,6 +1,8 @@
 package io.leveret.node.cluster.replication.context;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.discard.DiscardSamples;
+import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -41,6 +43,7 @@ public final class ReplicaContext {
     public final RecoveredPromotions recoveredPromotions = new RecoveredPromotions();
     public final KeyMemory keyMemory = new KeyMemory(HeapBudget.DEDUPLICATION_KEYS.bytes());
     public final DeletionLog deletionLog;
+    public final OutcomeRegistry outcomes;
     public final PeerBacklogTracker peerBacklog;
     public final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
     public final SyncScheduler syncScheduler = new SyncScheduler();
@@ -87,6 +90,8 @@ public final class ReplicaContext {
         this.nodeNumbers = NodeNumbers.of(store.cluster());
         this.deletionLog =
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
+        this.outcomes =
+                new OutcomeRegistry(store::image, clock, new DiscardSamples(HeapBudget.DISCARD_SAMPLES.bytes()));
         this.peerBacklog = new PeerBacklogTracker(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.QueueEvent;
@@ -96,7 +97,7 @@ public final class LeaderLog implements QueueLog {
     /** Settles a message that no replica can read. */
     void dropCorrupt(MessageId id) {
         corruptIds.add(id);
-        applyRemoteSettlements(IdRangeSet.of(id));
+        remove(IdRangeSet.of(id), QueueEvent.Reason.SETTLED_ELSEWHERE, MessageOutcome.CORRUPT);
     }
 
     /** Returns the ids of the messages that this leader has dropped as corrupt. */
@@ -127,12 +128,18 @@ public final class LeaderLog implements QueueLog {
 
     /** Settles messages that were already settled on another replica. */
     void applyRemoteSettlements(IdRangeSet ids) {
-        append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));
+        remove(ids, QueueEvent.Reason.SETTLED_ELSEWHERE, MessageOutcome.RECONCILED);
     }
 
     /** Settles duplicate message ids, whose publishes this replica already has under other ids. */
     void settleDuplicates(IdRangeSet ids) {
-        append(new QueueEvent.Settled(ids, QueueEvent.Reason.DUPLICATE));
+        remove(ids, QueueEvent.Reason.DUPLICATE, MessageOutcome.RECONCILED);
+    }
+
+    private void remove(IdRangeSet ids, QueueEvent.Reason reason, MessageOutcome outcome) {
+        long countBefore = state.queue().live().count();
+        append(new QueueEvent.Settled(ids, reason));
+        output.onRemoved(outcome, countBefore - state.queue().live().count());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -46,10 +47,13 @@ public interface LeaderOutput extends ReplicaOutput {
     }
 
     /**
-     * Settles the messages that a transaction acked, if they are still queued. On return, {@link LeaderCore#append} has
+     * Settles the messages that a transaction or move acked, if they are still queued. On return, {@link LeaderCore#append} has
      * been called for them and for all earlier settlements.
      */
-    void settle(IdRangeSet ids);
+    void settle(IdRangeSet ids, MessageOutcome outcome);
+
+    /** Called when the replication protocol itself has removed messages from the queue. */
+    default void onRemoved(MessageOutcome outcome, long count) {}
 
     /** See {@link MirrorNodes#backlogNanos}. */
     default long backlogNanos(int node) {

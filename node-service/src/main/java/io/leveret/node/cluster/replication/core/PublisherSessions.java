@@ -143,7 +143,7 @@ final class PublisherSessions {
         long previousNumber = channel.lastNumber;
         channel.lastNumber = settle.number();
         boolean isKnown = canConfirmAcks(settle.ids());
-        output.settle(settle.ids());
+        output.settle(settle.ids(), channel.key.ackOutcome());
         if (!isKnown && rules.isEnabled(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
             output.sendResult(channel.key, settle.number(), settle.number(), false);
         } else if (rules.isEnabled(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.leader;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -130,6 +131,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                         inheritance,
                         this),
                 policy.queue());
+        queue.ledger().attach(context.outcomes.newRecorder(replica.name()), placement.isOpened());
         this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
         this.bodyRepairer = new CorruptBodyRepairer(replica, core, this);
         this.driver = new LeaderDriver(
@@ -571,6 +573,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
 
         if (admission.isShedding()) {
+            queue.ledger().onDeclined(MessageOutcome.OVERLOADED, message);
             return null;
         }
         restoreHandler.beforePublish();
@@ -585,6 +588,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public boolean deduplicate(Message message) {
         boolean isDuplicate = queue.findOriginal(message) != null;
         if (isDuplicate) {
+            queue.ledger().onDeclined(MessageOutcome.DUPLICATE, message);
             context.totals.recordDuplicate();
             // Its confirm waits for the whole log, which may end with a deferred record.
             flushScheduler.flushAtEndOfBatch();
@@ -599,8 +603,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public void settle(IdRangeSet ids) {
-        queue.settle(ids);
+    public void onRemoved(MessageOutcome outcome, long count) {
+        queue.ledger().add(outcome, count);
+    }
+
+    @Override
+    public void settle(IdRangeSet ids, MessageOutcome outcome) {
+        queue.settle(ids, outcome);
         flushScheduler.flushAtEndOfBatch();
         disk.loop().scheduleCommit();
     }

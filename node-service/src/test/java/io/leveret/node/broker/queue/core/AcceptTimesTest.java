@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -22,7 +23,7 @@ class AcceptTimesTest {
 
     private void removeOldest() {
         queue.inside(() ->
-                queue.leader.settle(IdRangeSet.of(queue.state.live().first().id())));
+                queue.leader.settle(IdRangeSet.of(queue.state.live().first().id()), MessageOutcome.ACKED));
     }
 
     @Test

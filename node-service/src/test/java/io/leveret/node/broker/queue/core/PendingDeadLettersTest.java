@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -8,9 +9,11 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -31,6 +34,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SecureRandomness;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -326,7 +330,7 @@ class PendingDeadLettersTest {
         source.inside(() -> {
             assertThat(source.leader.take(first)).isTrue();
             assertThat(source.leader.take(first.next())).isTrue();
-            source.leader.settle(IdRangeSet.of(first));
+            source.leader.settle(IdRangeSet.of(first), MessageOutcome.ACKED);
             source.leader.giveBack(first.next());
         });
         elapse();
@@ -334,5 +338,47 @@ class PendingDeadLettersTest {
         target.hasLeader = true;
         expire(List.of("new"), "target");
         assertThat(bodies(target)).containsExactly("1", "new");
+    }
+
+    @Test
+    void blockageNamesItsCauseUntilItEnds() {
+        configure(AT_LEAST_ONCE);
+        DeadLetterSink sink = source.sink;
+        List<DeadLetterForwarder> opened = new ArrayList<>();
+        source.sink = store -> {
+            opened.add(sink.open(store));
+            return opened.get(0);
+        };
+        expire(numbers(1), "target");
+        DeadLetterForwarder forwarder = opened.get(0);
+        assertThat(forwarder.blockage().kind()).isEqualTo(DeadLetterBlockage.Kind.NO_ROUTE);
+        assertThat(forwarder.blockage().millis()).isBetween(9_000L, 10_000L);
+
+        StoredQueue target = declare("target", FULL);
+        target.hasLeader = false;
+        elapse();
+        assertThat(forwarder.blockage().kind()).isEqualTo(DeadLetterBlockage.Kind.TARGET_UNAVAILABLE);
+
+        target.hasLeader = true;
+        target.isRefusing = true;
+        elapse();
+        assertThat(forwarder.blockage().kind()).isEqualTo(DeadLetterBlockage.Kind.TARGET_FULL);
+        assertThat(forwarder.blockage().queue()).isEqualTo("target");
+        assertThat(forwarder.blockage().millis()).isBetween(29_000L, 30_000L);
+
+        target.isRefusing = false;
+        elapse();
+        assertThat(forwarder.blockage()).isNull();
+    }
+
+    @Test
+    void refusalIsCountedAfterWaitingForAnotherTarget() {
+        declare("full", FULL).isRefusing = true;
+        StoredQueue down = declare("down", Map.of());
+        down.hasLeader = false;
+        expire(numbers(3), "full", "down");
+        down.hasLeader = true;
+        elapse();
+        assertThat(source.leader.ledger().outcomes().discarded()).containsExactly(entry("target_full", 3L));
     }
 }

@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import static io.leveret.node.broker.queue.core.LeaderFixture.passive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
@@ -224,7 +225,7 @@ class RetrySchedulerTest {
         assertThat(query(() -> queue.leader.take(second))).isFalse();
         assertThat(query(queue.leader::statistics).retries())
                 .isEqualTo(new QueueStatistics.Retries(1, 1, start + 100, start + 100));
-        queue.inside(() -> queue.leader.settle(IdRangeSet.of(second)));
+        queue.inside(() -> queue.leader.settle(IdRangeSet.of(second), MessageOutcome.ACKED));
         assertThat(query(() -> queue.leader.status(second))).isNull();
 
         assertThat(query(() -> queue.leader.take(FIRST))).isTrue();

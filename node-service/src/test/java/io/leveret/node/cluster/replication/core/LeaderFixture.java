@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
@@ -179,7 +180,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public void settle(IdRangeSet ids) {
+    public void settle(IdRangeSet ids, MessageOutcome outcome) {
         IdRangeSet held = state.queue().live().ids();
         IdRangeSetBuilder gone = new IdRangeSetBuilder();
         for (int run = 0; run < ids.rangeCount(); run++) {

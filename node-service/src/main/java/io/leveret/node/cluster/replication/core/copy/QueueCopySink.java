@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core.copy;
 
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueLeader;
@@ -66,7 +67,7 @@ final class QueueCopySink {
             log.appendEvent(new ReplicaRecord.SettledElsewhere(log.nextId(), newIds));
         }
         put.requeued().forEach(requeued -> queue.restoreRequeues(requeued.ids(), requeued.state()));
-        queue.settle(put.removed());
+        queue.settle(put.removed(), MessageOutcome.RECONCILED);
         isApplying = false;
     }
 

@@ -1,0 +1,88 @@
+package io.leveret.node.broker.discard;
+
+import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.DiscardView;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the discards of one queue or exchange for one reason, and selects those to sample. Times are monotonic
+ * milliseconds. Deterministic; not thread-safe.
+ */
+public final class DiscardMeter {
+    private static final long SAMPLE_INTERVAL_MILLIS = 1_000;
+
+    private final MessageOutcome reason;
+    private long runStart;
+    private long lastAt;
+    private long previousStart;
+    private long previousCount;
+    private long currentStart;
+    private long currentCount;
+    private long sampleStart;
+    private int sampleCount;
+    private @Nullable DiscardCause cause;
+    private @Nullable String target;
+
+    public DiscardMeter(MessageOutcome reason) {
+        this.reason = reason;
+    }
+
+    /** Counts a discard. Returns true for the first few of each second, which the caller should sample. */
+    public boolean mark(long now, long periodMillis) {
+        if (isIdle(now, periodMillis)) {
+            runStart = now;
+            currentStart = now;
+            currentCount = 0;
+            rotate(now);
+        } else if (now - currentStart >= periodMillis) {
+            rotate(now);
+        }
+        currentCount++;
+        lastAt = now;
+        if (sampleCount == 0 || now - sampleStart >= SAMPLE_INTERVAL_MILLIS) {
+            sampleStart = now;
+            sampleCount = 0;
+        }
+        return ++sampleCount <= DiscardSamples.MAX_PER_REASON;
+    }
+
+    private boolean isIdle(long now, long periodMillis) {
+        return currentCount == 0 || now - lastAt > periodMillis;
+    }
+
+    private void rotate(long now) {
+        previousStart = currentStart;
+        previousCount = currentCount;
+        currentStart = now;
+        currentCount = 0;
+    }
+
+    public void onSampled(DiscardView sample) {
+        cause = sample.cause();
+        target = sample.target();
+    }
+
+    public MessageOutcome reason() {
+        return reason;
+    }
+
+    public @Nullable DiscardCause cause() {
+        return cause;
+    }
+
+    /** Returns null if the last period had no discard. */
+    public @Nullable RecentDiscards recent(long now, long periodMillis) {
+        return isIdle(now, periodMillis)
+                ? null
+                : new RecentDiscards(
+                        reason,
+                        previousCount + currentCount,
+                        now - previousStart,
+                        lastAt - runStart,
+                        now - lastAt,
+                        cause,
+                        target);
+    }
+}

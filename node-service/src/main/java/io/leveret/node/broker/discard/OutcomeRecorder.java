@@ -1,0 +1,26 @@
+package io.leveret.node.broker.discard;
+
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.view.DiscardView;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.message.Message;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a queue's leader to its node's totals and samples. Owned by the queue's executor. */
+public interface OutcomeRecorder {
+    void addToTotal(MessageOutcome outcome, long count);
+
+    /** Returns whether a message of this size may be read from disk for a sample, and if so counts the read. */
+    boolean tryAcquireRead(int bytes);
+
+    /** Stores and returns a sample. {@code key} is the responsible setting, and {@code target} a full target queue. */
+    DiscardView sample(
+            MessageOutcome reason, @Nullable Message message, @Nullable PolicyKey key, @Nullable String target);
+
+    /** Returns the stored samples, newest first. */
+    List<DiscardView> samples();
+
+    /** Frees the samples. */
+    void close();
+}

@@ -1,0 +1,120 @@
+package io.leveret.node.broker.discard;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.DiscardView;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.runtime.NodeClock;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome totals and discard samples of all queues that this node leads. Thread-safe. */
+public final class OutcomeRegistry {
+    /** Reads for samples reserve no memory, so their size and rate are limited. */
+    private static final int MAX_READ_BYTES = 64 << 10;
+
+    private static final int MAX_READS_PER_SECOND = 50;
+
+    private final Supplier<DefinitionsImage> definitions;
+    private final NodeClock clock;
+    private final DiscardSamples samples;
+    private final PolicyMatcherCache policies = new PolicyMatcherCache();
+    private final List<LongAdder> totals =
+            Stream.of(MessageOutcome.values()).map(outcome -> new LongAdder()).toList();
+    private long readSecond;
+    private int readCount;
+
+    public OutcomeRegistry(Supplier<DefinitionsImage> definitions, NodeClock clock, DiscardSamples samples) {
+        this.definitions = definitions;
+        this.clock = clock;
+        this.samples = samples;
+    }
+
+    /** Returns the count since the broker started, including queues that have since moved or been deleted. */
+    public long total(MessageOutcome outcome) {
+        return totals.get(outcome.ordinal()).sum();
+    }
+
+    /** Returns the store of samples, which the node's exchanges share. */
+    public DiscardSamples sampleStore() {
+        return samples;
+    }
+
+    /** Creates the recorder for one leadership of a queue. */
+    public OutcomeRecorder newRecorder(QueueName queue) {
+        return new QueueRecorder(queue);
+    }
+
+    private synchronized boolean tryCountRead() {
+        long second = TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime());
+        if (second != readSecond) {
+            readSecond = second;
+            readCount = 0;
+        }
+        return ++readCount <= MAX_READS_PER_SECOND;
+    }
+
+    private final class QueueRecorder implements OutcomeRecorder {
+        private final QueueName queue;
+        /** Avoids matching policies for each sample. Weak, so that idle queues do not retain old definitions. */
+        private @Nullable WeakReference<CauseResolver> cachedResolver;
+
+        QueueRecorder(QueueName queue) {
+            this.queue = queue;
+        }
+
+        @Override
+        public void addToTotal(MessageOutcome outcome, long count) {
+            totals.get(outcome.ordinal()).add(count);
+        }
+
+        @Override
+        public boolean tryAcquireRead(int bytes) {
+            return bytes <= MAX_READ_BYTES && tryCountRead();
+        }
+
+        @Override
+        public DiscardView sample(
+                MessageOutcome reason, @Nullable Message message, @Nullable PolicyKey key, @Nullable String target) {
+            DiscardCause cause = key == null ? null : findCause(key, message);
+            DiscardView sample = DiscardSamples.sample(clock.currentTimeMillis(), reason, message, cause, target);
+            samples.add(this, sample);
+            return sample;
+        }
+
+        private @Nullable DiscardCause findCause(PolicyKey key, @Nullable Message message) {
+            DefinitionsImage image = definitions.get();
+            CauseResolver resolver = cachedResolver == null ? null : cachedResolver.get();
+            if (resolver == null || !resolver.isBasedOn(image)) {
+                QueueDefinition definition = image.queue(queue);
+                if (definition == null) {
+                    return null;
+                }
+                resolver = new CauseResolver(
+                        image, queue.vhost(), definition.arguments(), policies.forQueue(image, definition));
+                cachedResolver = new WeakReference<>(resolver);
+            }
+            return resolver.resolve(key, message);
+        }
+
+        @Override
+        public List<DiscardView> samples() {
+            return samples.get(this);
+        }
+
+        @Override
+        public void close() {
+            samples.remove(this);
+        }
+    }
+}
