@@ -13,6 +13,7 @@ import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
+import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
@@ -101,6 +102,7 @@ class ExchangePage {
         ExchangeView exchange = queries.get(ExchangeOperations.GET.at(vhost, name));
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
         model.addAttribute("one", exchange);
+        model.addAttribute("outcomes", OutcomePanel.ofExchange(queries, vhost, name));
         List<ExchangeView.Incoming> senders = exchange.incoming();
         model.addAttribute(
                 "incoming",

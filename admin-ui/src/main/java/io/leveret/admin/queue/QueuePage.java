@@ -17,6 +17,7 @@ import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ConsumerRow;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
+import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
@@ -142,6 +143,9 @@ class QueuePage {
         if (!FragmentInterceptor.isFromScript(request)) {
             addOldestMessages(queue, model);
         }
+        if (FragmentInterceptor.isRendered(request, "discards")) {
+            model.addAttribute("outcomes", fetchOutcomes(queue));
+        }
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
         model.addAttribute(
@@ -159,6 +163,14 @@ class QueuePage {
         model.addAttribute("consumers", ConsumerRow.of(queue.consumerDetails()));
         model.addAttribute("past", ObjectCharts.ofQueue(queries, frame, queue, chartHistory));
         return "queue/page";
+    }
+
+    /** Does not wait a second time for a leader that has not responded. */
+    private OutcomePanel fetchOutcomes(QueueView queue) {
+        QueueFigures stats = queue.figures();
+        return stats == null || stats.messages() == null
+                ? OutcomePanel.UNKNOWN
+                : OutcomePanel.ofQueue(queries, queue.vhost(), queue.name());
     }
 
     /** Adds the first few messages, unless the leader has not responded. A failure affects only their panel. */

@@ -23,6 +23,12 @@ public final class FragmentInterceptor implements HandlerInterceptor {
         return request.getHeader(HEADER) != null;
     }
 
+    /** Whether the response includes the top-level element with this id. */
+    public static boolean isRendered(HttpServletRequest request, String id) {
+        String fragment = request.getHeader(HEADER);
+        return fragment == null || !ID.matcher(fragment).matches() || fragment.equals(id) || fragment.equals("main");
+    }
+
     @Override
     public void postHandle(
             HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable ModelAndView page) {

@@ -1,0 +1,81 @@
+package io.leveret.admin.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.PageClient;
+import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.DiscardList;
+import io.leveret.model.view.DiscardView;
+import io.leveret.model.view.ExchangeOutcomes;
+import io.leveret.model.view.QueueOutcomes;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OutcomePanelTest extends AdminTest {
+    private static final String QUEUE = "/queues/%2F/plain";
+    private static final String MARKUP = "<img src=x>";
+    private static final DiscardCause CAP = new DiscardCause(DiscardCause.OPERATOR_POLICY, "cap", "max-length", "10");
+
+    private PageClient browser;
+
+    @BeforeEach
+    void logIn() throws Exception {
+        NODE.shows(
+                QUEUE + "/outcomes",
+                new QueueOutcomes(
+                        0,
+                        false,
+                        5,
+                        240,
+                        1,
+                        Map.of("acked", 36L),
+                        Map.of("maxlen", 200L),
+                        10,
+                        Map.of("future_reason", 3L),
+                        Map.of("maxlen", CAP)));
+        browser = PageClient.loggedIn(port, "guest");
+    }
+
+    @Test
+    void showsTheBalanceItsPeriodAndEscapedSamples() throws Exception {
+        NODE.shows(
+                QUEUE + "/discards",
+                new DiscardList(List.of(new DiscardView(0, "maxlen", "", MARKUP, MARKUP, CAP, MARKUP)), List.of()));
+
+        assertThat(browser.get(QUEUE).body())
+                .contains("5 at the start + 240 received + 1 recovered = 36 taken + 200 discarded + 10 still queued")
+                .contains("Earlier outcomes are unknown", "/operator-policies?", "future_reason", "&lt;img")
+                .doesNotContain(MARKUP);
+    }
+
+    @Test
+    void onlyTheSamplesNeedTheReadPermission() throws Exception {
+        NODE.on("GET " + QUEUE + "/discards", request -> FakeNode.refused(401, "not_authorised", "Access refused."));
+
+        assertThat(browser.get(QUEUE).body()).contains("200 discarded", "discards requires the read permission");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 404, 503, 504})
+    void aFailedRequestShowsNoZeros(int status) throws Exception {
+        NODE.on("GET " + QUEUE + "/outcomes", request -> FakeNode.refused(status, "unavailable", "no leader"));
+
+        assertThat(browser.get(QUEUE).body())
+                .contains("The counts are unknown", "Leader and mirrors")
+                .doesNotContain("0 discarded");
+    }
+
+    @Test
+    void anExchangeNamesTheNodesWhoseCountsAreMissing() throws Exception {
+        String exchange = "/exchanges/%2F/amq.topic";
+        NODE.shows(exchange + "/outcomes", new ExchangeOutcomes(0, 0, 0, List.of("rabbit2@localhost")));
+
+        assertThat(browser.get(exchange).body()).contains("The counts of rabbit2@localhost are unknown.");
+    }
+}
