@@ -1,6 +1,9 @@
 package io.leveret.node.runtime;
 
-/** A node's monotonic clock and wall clock. An incorrect clock never causes message loss. */
+/**
+ * A node's monotonic clock and wall clock. A wall clock that is ahead expires messages early. The routing lease relies
+ * on the rate of the monotonic clock: if that stands still, the node may route with outdated bindings.
+ */
 public interface NodeClock {
     /** Monotonic time in nanoseconds, for timeouts. */
     long nanoTime();

@@ -13,7 +13,7 @@ public enum QueueKind {
     ORDINARY,
     /** Receives a copy of each publish in the vhost, for a standby cluster on release 0.3.0. Administrators only. */
     STANDBY,
-    /** Holds the messages of a delayed-message exchange until they are due. Not accessible to users. */
+    /** Holds the messages of a delayed-message exchange until they are due. Users can only browse it. */
     DELAY;
 
     /** The name of a vhost's {@link #STANDBY} queue. */
