@@ -1,7 +1,7 @@
 package io.leveret.node.runtime;
 
 /**
- * The memory plan of a node: every limit that is defined as a fraction of the heap. docs/operating/alarms.md documents
+ * The memory plan of a node: every limit that is defined as a fraction of the heap. docs/internals/memory.md documents
  * it for operators, and {@code HeapBudgetTest} checks that all budgets fit into the heap together. Deterministic.
  */
 public enum HeapBudget {
