@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 /**
  * Copies the manual so that its links work without a checkout: {@code java Manual.java CHECKOUT DIRECTORY}. Each file that
  * a page links to is copied under {@code source}. A link to a directory of the checkout becomes text, because that may
- * hold build output.
+ * hold build output. With the further argument {@code site}, it writes the input of
+ * MkDocs instead of the distributions' copies.
  */
 public final class Manual {
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\(([^)\\s:#]+)(#[^)\\s]*)?\\)");
@@ -34,16 +35,24 @@ public final class Manual {
 
     public static void main(String[] arguments) throws IOException {
         Path checkout = Path.of(arguments[0]).toAbsolutePath().normalize();
+        if (arguments.length > 2 && arguments[2].equals("site")) {
+            new Manual(checkout, archiveLayout(Path.of(arguments[1]))).copy();
+            return;
+        }
         Path archive = Path.of(arguments[1], "archive");
         Path packaged = Path.of(arguments[1], "package");
-        new Manual(checkout, file -> file.startsWith(DOCS) || file.getNameCount() == 1
-                        ? archive.resolve(file)
-                        : archive.resolve("docs/source").resolve(file))
-                .copyWithArchiveReadme();
+        new Manual(checkout, archiveLayout(archive)).copyWithArchiveReadme();
         new Manual(checkout, file -> file.startsWith(DOCS)
                         ? packaged.resolve(DOCS.relativize(file))
                         : packaged.resolve("source").resolve(file))
                 .copy();
+    }
+
+    /** Keeps the pages where the checkout has them. */
+    private static UnaryOperator<Path> archiveLayout(Path root) {
+        return file -> file.startsWith(DOCS) || file.getNameCount() == 1
+                ? root.resolve(file)
+                : root.resolve("docs/source").resolve(file);
     }
 
     /** Copies the manual, and replaces the parts of the README that need a checkout. */
