@@ -257,6 +257,15 @@ groups:
             Find the application that leaks connections with "rabbitmqctl list_connections user peer_host", or raise the
             limit of open files.
 
+      - alert: LeveretMessagesDiscarded
+        expr: rate(leveret_messages_discarded_total{reason!="unroutable"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queues on {{ $labels.instance }} keep discarding messages ({{ $labels.reason }})"
+          description: >-
+            /metrics/detailed?family=outcome_metrics names the queues, and leveretctl message_outcomes the responsible
+            setting. Change it, or set a dead-letter exchange. If the discards are intended, exclude their reason here.
       - alert: LeveretUnroutableDropped
         expr: rate(rabbitmq_global_messages_unroutable_dropped_total[5m]) > 0
         for: 15m

@@ -100,6 +100,16 @@ tests:
           - {labels: '{alertname="LeveretReplicationLag",vhost="slow"}', value: 1}
           - {labels: '{alertname="LeveretCopyNotComplete",vhost="new"}', value: 1}
           - {labels: '{alertname="LeveretCopySetAside",vhost="lost"}', value: 1}
+  - name: sustained discards fire, and a single burst does not
+    interval: 1m
+    input_series:
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="maxlen"}', values: 0+5x21}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="expired"}', values: 0x16 900x4}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="LeveretMessagesDiscarded",reason="maxlen"}', value: 1}
   - name: a standby that waits, and another program that is down, are no faults
     interval: 1m
     input_series:

@@ -39,6 +39,7 @@ import io.leveret.ctl.verb.process.ThreadVerbs;
 import io.leveret.ctl.verb.queue.BrowseVerbs;
 import io.leveret.ctl.verb.queue.DiagnosisVerbs;
 import io.leveret.ctl.verb.queue.MoveVerbs;
+import io.leveret.ctl.verb.queue.OutcomeVerbs;
 import io.leveret.ctl.verb.queue.PauseVerbs;
 import io.leveret.ctl.verb.queue.QueueVerbs;
 import io.leveret.ctl.verb.queue.QuorumMemberVerbs;
@@ -74,6 +75,7 @@ public final class Verbs {
                     MigrateVerb.all(),
                     MoveVerbs.all(),
                     NodeVerbs.all(),
+                    OutcomeVerbs.all(),
                     ParameterVerbs.all(),
                     PauseVerbs.all(),
                     PermissionVerbs.all(),

@@ -298,7 +298,8 @@ final class Broker implements MemberCommands.OpenBroker {
                 journal,
                 components.authenticator,
                 components.bridges,
-                components.links);
+                components.links,
+                components.unroutable);
         startReplicas();
         restorer.start();
         store.addMajorityListener(new PauseController());

@@ -50,6 +50,11 @@ record OutcomeChecker(Cluster cluster, History history) {
             assertThat(counts.count(MessageOutcome.ACKED))
                     .as("acks of %s", queue)
                     .isLessThanOrEqualTo(settlements(queue, Settlement.ACK));
+            if (counts.isSinceCreation()) {
+                assertThat(cluster.placement(queue).epoch())
+                        .as("epoch of %s", queue)
+                        .isOne();
+            }
             if (counts.isSinceCreation()
                     && history.outages.isEmpty()
                     && history.of(queue).absences.isEmpty()) {

@@ -1,8 +1,10 @@
 package io.leveret.node.metrics.prometheus;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -40,6 +42,7 @@ public final class BrokerMetrics {
     private final MirrorMetrics mirrorMetrics;
     private final BridgeMetrics bridges;
     private final StandbyMetrics standbyMetrics;
+    private final OutcomeMetrics outcomeMetrics;
 
     /** Starts counting failovers. Call only after the metadata log is replayed, or old events are counted again. */
     public BrokerMetrics(
@@ -50,7 +53,9 @@ public final class BrokerMetrics {
             Journal journal,
             Authenticator authenticator,
             BridgeManager bridges,
-            ReplicationLinks links) {
+            ReplicationLinks links,
+            UnroutableLog unroutable) {
+        this.outcomeMetrics = new OutcomeMetrics(replicas.outcomes(), unroutable);
         this.standbyMetrics = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
         this.localStats = localStats;
@@ -83,12 +88,14 @@ public final class BrokerMetrics {
             }
             QueueStatistics stats = replica.statistics();
             ReplicationStatus status = replica.status();
-            if (stats != null && status != null) {
+            QueueOutcomes outcomes = replica.outcomes();
+            if (stats != null && status != null && outcomes != null) {
                 QueueStatistics.Observation observation = stats.observation();
                 queues.add(new QueueMetricsSnapshot(
                         placement,
                         stats,
                         status,
+                        outcomes,
                         localStats.consumerCapacity(placement.queue(), stats),
                         observation == null ? null : diagnoser.diagnose(placement.queue(), observation.flow())));
             } else if (placement.isAbandoned(store.localNode())) {
@@ -112,6 +119,7 @@ public final class BrokerMetrics {
         nodeMetrics.write(scrape, out);
         new ClientMetrics(clients.totals()).write(scrape, out);
         new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
+        outcomeMetrics.write(scrape, selection, out);
         mirrorMetrics.write(scrape, out);
         bridges.write(selection, out);
         standbyMetrics.write(selection, out);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The groups of metrics that {@code /metrics/detailed?family=} selects. All but the last three are RabbitMQ's. */
+/** The groups of metrics that {@code /metrics/detailed?family=} selects. All but the last four are RabbitMQ's. */
 enum MetricFamily {
     CONNECTION_CHURN_METRICS,
     NODE_COARSE_METRICS,
@@ -30,6 +30,7 @@ enum MetricFamily {
 
     MIRROR_METRICS,
     BRIDGE_METRICS,
+    OUTCOME_METRICS,
     STANDBY_METRICS;
 
     /** @throws IllegalArgumentException when there is no family of this name */

@@ -2,6 +2,7 @@ package io.leveret.node.metrics.prometheus;
 
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
@@ -16,6 +17,7 @@ record QueueMetricsSnapshot(
         QueuePlacement placement,
         QueueStatistics stats,
         ReplicationStatus replication,
+        QueueOutcomes outcomes,
         double consumerCapacity,
         @Nullable Diagnosis diagnosis) {
     boolean hasDiagnosis(DiagnosisKind kind) {

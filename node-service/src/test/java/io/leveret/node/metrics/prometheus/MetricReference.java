@@ -26,11 +26,18 @@ final class MetricReference {
 
     /** The labels of metrics that have no series on a single default node, by name pattern. */
     private static final Map<String, List<String>> UNSCRAPED_LABELS = Map.of(
-            "leveret_auth_backend_.*", List.of("backend"),
-            "leveret_bridge_.*", List.of("kind", "name", "upstream", "vhost"),
-            "leveret_mirror_(lag_.*|synchronising)", List.of("mirror", "queue", "vhost"),
-            "leveret_(queue_messages_abandoned|standby_queue_.*)", List.of("queue", "vhost"),
-            "leveret_standby_(?!queue_).*", List.of("vhost"));
+            "leveret_auth_backend_.*",
+            List.of("backend"),
+            "leveret_exchange_outcomes_total",
+            List.of("exchange", "outcome", "vhost"),
+            "leveret_bridge_.*",
+            List.of("kind", "name", "upstream", "vhost"),
+            "leveret_mirror_(lag_.*|synchronising)",
+            List.of("mirror", "queue", "vhost"),
+            "leveret_(queue_messages_abandoned|standby_queue_.*)",
+            List.of("queue", "vhost"),
+            "leveret_standby_(?!queue_).*",
+            List.of("vhost"));
 
     private MetricReference() {}
 

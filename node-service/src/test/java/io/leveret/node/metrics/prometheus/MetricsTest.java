@@ -222,6 +222,32 @@ class MetricsTest {
     }
 
     @Test
+    void outcomeTotalsOutliveTheirQueuesAndExchanges() throws Exception {
+        try (Connection connection = CLIENTS.newConnection()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("picky", false, true, false, Map.of());
+            channel.exchangeDeclare("unbound", "fanout");
+            channel.basicPublish("unbound", "", null, new byte[0]);
+            publish(channel, "picky", 1);
+            channel.basicReject(channel.basicGet("picky", false).getEnvelope().getDeliveryTag(), false);
+            await().untilAsserted(
+                            () -> assertThat(get("/metrics/detailed?family=outcome_metrics")
+                                            .lines())
+                                    .contains(
+                                            "leveret_detailed_queue_outcomes_total{outcome=\"rejected\",queue=\"picky\",vhost=\"/\"} 1.0",
+                                            "leveret_detailed_exchange_outcomes_total{exchange=\"unbound\",outcome=\"unroutable\",vhost=\"/\"} 1.0"));
+            channel.exchangeDelete("unbound");
+            channel.queueDelete("picky");
+        }
+        assertThat(get("/metrics"))
+                .contains(
+                        "leveret_messages_discarded_total{reason=\"rejected\"} 1.0",
+                        "leveret_messages_discarded_total{reason=\"unroutable\"} 1.0",
+                        "leveret_messages_discarded_total{reason=\"cycle\"} 0.0")
+                .doesNotContain("outcomes_total");
+    }
+
+    @Test
     void reportsClockOffsetsInSeconds() throws Exception {
         assertThat(get("/metrics")).contains("leveret_clock_offset_seconds{peer=\"rabbit@other\"} -90.0");
     }
