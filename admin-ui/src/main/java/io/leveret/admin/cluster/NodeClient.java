@@ -2,6 +2,7 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.Causes;
 import io.leveret.model.api.AuthOperations;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.LocalOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.Operation.Call;
@@ -227,6 +228,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 errors.add(node + ": " + parseError(response).reason());
                 return null;
             }
+            if (isUnsupported(call, response)) {
+                errors.add(node + " runs an older release, which does not support this operation");
+                return null;
+            }
             // The outcome is unknown, because the node may have applied the change before it failed.
             if (response.status() == GATEWAY_TIMEOUT || (response.status() == SERVER_ERROR && request.isChange())) {
                 throw new UnknownOutcomeException(parseError(response).reason());
@@ -336,6 +341,13 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private boolean isBackendDown(ControlResponse response) {
         return response.status() == BAD_GATEWAY
                 && parseError(response).error().equals(AuthBackendUnavailableException.ERROR);
+    }
+
+    /** Whether the node lacks the operation. Only known for one whose handler never returns the generic 404. */
+    private boolean isUnsupported(Call<?> call, ControlResponse response) {
+        return call.operation() == ExchangeOperations.EXPLAIN_ROUTE
+                && response.status() == 404
+                && !parseError(response).error().equals("not_found");
     }
 
     private boolean isUnavailable(ControlResponse response) {

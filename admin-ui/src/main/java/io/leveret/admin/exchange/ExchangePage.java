@@ -3,6 +3,7 @@ package io.leveret.admin.exchange;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.CommandResponse;
 import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
@@ -26,6 +27,7 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.PublishRequest;
+import io.leveret.model.control.RouteRequest;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
@@ -157,6 +159,7 @@ class ExchangePage {
                 case "bind" -> bind(vhost, name, fields, flash);
                 case "unbind" -> unbind(vhost, name, fields, flash);
                 case "publish" -> publish(vhost, name, fields, flash);
+                case "explain" -> explain(vhost, name, form, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
         } catch (InvalidFormFieldException e) {
@@ -187,6 +190,24 @@ class ExchangePage {
         commands.apply(BindingOperations.UNBIND.at(
                 vhost, name, targetKind(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
+    }
+
+    private void explain(String vhost, String name, SubmittedForm form, RedirectAttributes flash) {
+        PublishRequest message = FormMessage.of(form.fields(), form.value("routing_key"));
+        RouteRequest request = new RouteRequest(message.routingKey(), message.properties());
+        try {
+            flash.addFlashAttribute(
+                    "route",
+                    RoutePanel.of(
+                            vhost,
+                            queries.get(ExchangeOperations.EXPLAIN_ROUTE
+                                    .at(vhost, name)
+                                    .withBody(request))));
+        } catch (BrokerRefusedException e) {
+            form.withError(e).saveTo(flash);
+        } catch (BrokerUnavailableException e) {
+            flash.addFlashAttribute("refused", e.getMessage());
+        }
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {

@@ -7,6 +7,7 @@ import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.ClockOffsets;
@@ -57,6 +58,18 @@ class NodeClientTest {
         first.close();
         assertThat(client.get(NAME).name()).isEqualTo("two");
         assertThat(client.get(NAME).name()).isEqualTo("two");
+    }
+
+    @Test
+    void skipsNodesThatCannotExplainRoutes() {
+        Call<?> call = ExchangeOperations.EXPLAIN_ROUTE.at("/", "x");
+        first.on("POST " + call.path(), request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
+        second.on("POST " + call.path(), request -> FakeNode.refused(404, "not_found", "no exchange"));
+        assertThatThrownBy(() -> client(FakeNode.SECRET, first.address()).get(call))
+                .hasMessageContaining("older release");
+        assertThatThrownBy(() -> client(FakeNode.SECRET, first.address(), second.address())
+                        .get(call))
+                .hasMessage("no exchange");
     }
 
     @Test

@@ -44,6 +44,7 @@ import io.leveret.ctl.verb.queue.PauseVerbs;
 import io.leveret.ctl.verb.queue.QueueVerbs;
 import io.leveret.ctl.verb.queue.QuorumMemberVerbs;
 import io.leveret.ctl.verb.queue.QuorumVerbs;
+import io.leveret.ctl.verb.queue.RouteVerbs;
 import io.leveret.model.EditDistance;
 import java.util.Comparator;
 import java.util.List;
@@ -86,6 +87,7 @@ public final class Verbs {
                     QueueVerbs.all(),
                     QuorumMemberVerbs.all(),
                     QuorumVerbs.all(),
+                    RouteVerbs.all(),
                     SafetyVerbs.all(),
                     TimelineVerbs.all(),
                     SetAsideVerbs.all(),

@@ -43,6 +43,7 @@ import io.leveret.node.control.resource.broker.PauseResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.QueueListResource;
 import io.leveret.node.control.resource.broker.QueueResource;
+import io.leveret.node.control.resource.broker.RouteExplanationResource;
 import io.leveret.node.control.resource.broker.SetAsideResource;
 import io.leveret.node.control.resource.broker.TailResource;
 import io.leveret.node.control.resource.broker.TopologyResource;
@@ -173,6 +174,7 @@ final class ControlApi {
         new QueueListResource(resources).addTo(routes);
         new DiagnosisResource(resources).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
+        new RouteExplanationResource(resources, vhosts).addTo(routes);
         new TopologyResource(resources).addTo(routes);
         new MessageResource(resources, clock, vhosts, executor).addTo(routes);
         new MaintenanceResource(resources, mirrorSync, listeners, bridges, planner).addTo(routes);

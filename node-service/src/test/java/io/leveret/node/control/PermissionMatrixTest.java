@@ -305,6 +305,7 @@ class PermissionMatrixTest {
         known.add("PUT queues/{vhost}/{name}/leader"); // for administrators
         known.add("PUT queues/{vhost}/{name}/members/{node}"); // for the CLI
         known.add("DELETE queues/{vhost}/{name}/members/{node}"); // for the CLI
+        known.add("POST exchanges/{vhost}/{name}/explain-route"); // shows only what the listings show
         known.add("POST mirror-sync"); // for administrators
         withoutAmqp().forEach(row -> known.add(row.route()));
         assertThat(ControlRoutes.names())

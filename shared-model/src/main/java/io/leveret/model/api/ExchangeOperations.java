@@ -10,11 +10,13 @@ import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.control.PublishAnswer;
 import io.leveret.model.control.PublishRequest;
+import io.leveret.model.control.RouteRequest;
 import io.leveret.model.control.Topology;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.DiscardList;
 import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.model.view.ExchangeView;
+import io.leveret.model.view.RouteExplanation;
 import java.util.List;
 
 /** Operations on exchanges. In a path, the default exchange is named {@code amq.default}. */
@@ -60,6 +62,13 @@ public final class ExchangeOperations {
             .requires("properties", "routing_key", "payload", "payload_encoding")
             .returns(PublishAnswer.class)
             .expose(Tag.MANAGEMENT, "Publishes to the default exchange");
+    public static final Operation<RouteExplanation> EXPLAIN_ROUTE = post(
+                    "exchanges/{vhost}/{name}/explain-route", RouteRequest.class)
+            .readOnly()
+            .body(Operation.BodyMode.STRICT)
+            .requires("routing_key")
+            .returns(RouteExplanation.class)
+            .forward(Tag.MANAGEMENT, "Explains where a message would go, without publishing it");
     public static final Operation<BindingPage> BINDINGS_PAGE =
             get("exchanges/{vhost}/{name}/bindings/source/page", BindingPage.class);
     public static final Operation<Topology> TOPOLOGY = get("topology/{vhost}", Topology.class);

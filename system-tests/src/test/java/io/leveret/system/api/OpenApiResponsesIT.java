@@ -221,6 +221,7 @@ class OpenApiResponsesIT {
 
     private void changeObjects() throws Exception {
         call(
+                ExchangeOperations.EXPLAIN_ROUTE,
                 ExchangeOperations.PUBLISH,
                 ExchangeOperations.PUBLISH_TO_DEFAULT,
                 MessageOperations.FETCH,

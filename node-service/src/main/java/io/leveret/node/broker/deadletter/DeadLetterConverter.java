@@ -11,14 +11,29 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Converts messages to dead letters and back, for moves requested by an operator. Deterministic. */
+/** Converts messages to dead letters and back, for moves and route explanations. Deterministic. */
 public final class DeadLetterConverter {
     private DeadLetterConverter() {}
 
     /** The queue that a dead letter came from, and the message with its original exchange and routing key. */
     public record RequeueTarget(String queue, Message message) {}
+
+    /** A dead letter, and the test for queues in which it would close a cycle. */
+    public record Preview(Message message, Predicate<String> closesCycle) {}
+
+    /** Converts a message as its queue would for the given reason, except that the time of death is 0. */
+    public static Preview preview(Message message, QueueName queue, QueueEvent.Reason reason, DeadLetterTarget target) {
+        DeathHeaders.DeadLetter converted = DeathHeaders.toDeadLetter(message, queue, reason, target, 0);
+        return new Preview(converted.message(), name -> converted.isCycle(name, target.isAtLeastOnce()));
+    }
+
+    /** Returns the name of a reason in {@code x-death}. */
+    public static String reasonName(QueueEvent.Reason reason) {
+        return DeathHeaders.reasonName(reason);
+    }
 
     /** Returns a moved message, which may pass through the queues in its {@code x-death} again without being a cycle. */
     public static Message asMoved(Message message) {

@@ -155,7 +155,7 @@ final class DeathHeaders {
         }
     }
 
-    private static String reasonName(Reason cause) {
+    static String reasonName(Reason cause) {
         return switch (cause) {
             case EXPIRED -> "expired";
             case OVERFLOW -> "maxlen";

@@ -31,11 +31,13 @@ final class ConsistentHashTable implements BindingTable {
 
     private record WeightedDestination(Destination destination, long seed, double weight) {}
 
+    private final Collection<BindingDefinition> bindings;
     private final List<WeightedDestination> destinations;
     private final @Nullable String header;
     private final @Nullable Property property;
 
     ConsistentHashTable(Map<String, Object> args, Collection<BindingDefinition> bindings) {
+        this.bindings = bindings;
         header = args.get(HEADER_ARG) instanceof String name ? name : null;
         property = args.get(PROPERTY_ARG) instanceof String name ? HASHABLE_PROPERTIES.get(name) : null;
         Map<Destination, Double> weights = new HashMap<>();
@@ -93,7 +95,7 @@ final class ConsistentHashTable implements BindingTable {
             }
         }
         if (best != null) {
-            matches.add(best.destination);
+            matches.add(best.destination, bindings);
         }
     }
 

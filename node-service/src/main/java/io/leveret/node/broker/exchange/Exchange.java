@@ -4,6 +4,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.BindingOrder;
 import io.leveret.node.broker.definitions.DelayQueue;
+import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -17,6 +18,7 @@ public final class Exchange {
 
     private final ExchangeDefinition definition;
     private final @Nullable String alternate;
+    private final NavigableSet<BindingDefinition> bindings;
     private final BindingTable table;
     private final RouteDependency dependency;
 
@@ -28,6 +30,7 @@ public final class Exchange {
             ExchangeDefinition definition, @Nullable String alternate, NavigableSet<BindingDefinition> bindings) {
         this.definition = definition;
         this.alternate = alternate;
+        this.bindings = bindings;
         this.table = definition.type().equals(DelayQueue.TYPE)
                 ? new DelayTable(definition, createTable(innerType(definition), definition, bindings))
                 : createTable(definition.type(), definition, bindings);
@@ -50,7 +53,7 @@ public final class Exchange {
             String type, ExchangeDefinition exchange, NavigableSet<BindingDefinition> bindings) {
         KeyIndex index = new KeyIndex(exchange.name(), bindings);
         return switch (type) {
-            case "fanout" -> (input, matches) -> bindings.forEach(binding -> matches.add(binding.destination()));
+            case "fanout" -> (input, matches) -> bindings.forEach(matches::add);
             case "topic" -> new TopicTable(index);
             case "headers" -> new HeadersTable(bindings);
             case ConsistentHashTable.TYPE -> new ConsistentHashTable(exchange.arguments(), bindings);
@@ -98,16 +101,36 @@ public final class Exchange {
         return definition;
     }
 
+    public @Nullable String alternate() {
+        return alternate;
+    }
+
+    public Collection<BindingDefinition> bindings() {
+        return bindings;
+    }
+
+    /** Returns the type by which bindings are matched, which for a delayed-message exchange is not its own. */
+    public String matchingType() {
+        return DelayQueue.isNeededBy(definition) ? innerType(definition) : definition.type();
+    }
+
+    /** Whether binding keys are compared with routing keys. */
+    public boolean matchesByKey() {
+        return matchingType().equals("direct") || matchingType().equals("topic");
+    }
+
     RouteDependency dependency() {
         return dependency;
     }
 
-    /** Adds the matches for all routing keys, or the alternate exchange if there are none. */
-    void match(RoutingInput input, Matches matches) {
+    /** Adds the matches for all routing keys, or else adds any alternate exchange and returns false. */
+    boolean match(RoutingInput input, Matches matches) {
         int previousCount = matches.matchCount();
         table.match(input, matches);
-        if (matches.matchCount() == previousCount && alternate != null) {
+        boolean hasMatched = matches.matchCount() != previousCount;
+        if (!hasMatched && alternate != null) {
             matches.addExchange(alternate);
         }
+        return hasMatched;
     }
 }

@@ -3,6 +3,7 @@ package io.leveret.node.broker.exchange;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";
+    private static final String WITH_X = "-with-x";
     private static final Set<String> MATCH_MODES = Set.of("all", "any", "all-with-x", "any-with-x");
 
     private final Collection<BindingDefinition> bindings;
@@ -28,27 +30,45 @@ final class HeadersTable implements BindingTable {
     public void match(RoutingInput input, Matches matches) {
         for (BindingDefinition binding : bindings) {
             if (matchesHeaders(binding.arguments(), input.headers())) {
-                matches.add(binding.destination());
+                matches.add(binding);
             }
         }
     }
 
     private static boolean matchesHeaders(Map<String, Object> args, Map<String, ? extends @Nullable Object> headers) {
-        String mode = args.get(X_MATCH) instanceof String text ? text : "all";
+        String mode = modeOf(args);
         boolean matchesAny = mode.startsWith("any");
-        boolean includesXHeaders = mode.endsWith("-with-x");
+        boolean includesXHeaders = mode.endsWith(WITH_X);
         for (Map.Entry<String, Object> entry : args.entrySet()) {
-            String name = entry.getKey();
-            if (name.startsWith("x-") && (!includesXHeaders || name.equals(X_MATCH))) {
-                continue;
-            }
-            boolean isMatch = headers.containsKey(name)
-                    && (entry.getValue() == null || HeaderValues.isEqual(entry.getValue(), headers.get(name)));
-            if (isMatch == matchesAny) {
+            if (isCondition(entry.getKey(), includesXHeaders) && isMet(entry, headers) == matchesAny) {
                 return matchesAny;
             }
         }
         return !matchesAny;
+    }
+
+    /** Returns the names of the binding arguments that the headers do not satisfy. */
+    static List<String> unmetConditions(Map<String, Object> args, Map<String, ? extends @Nullable Object> headers) {
+        boolean includesXHeaders = modeOf(args).endsWith(WITH_X);
+        return args.entrySet().stream()
+                .filter(entry -> isCondition(entry.getKey(), includesXHeaders) && !isMet(entry, headers))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static String modeOf(Map<String, Object> args) {
+        return args.get(X_MATCH) instanceof String text ? text : "all";
+    }
+
+    private static boolean isCondition(String name, boolean includesXHeaders) {
+        return !name.startsWith("x-") || (includesXHeaders && !name.equals(X_MATCH));
+    }
+
+    private static boolean isMet(Map.Entry<String, Object> condition, Map<String, ? extends @Nullable Object> headers) {
+        String name = condition.getKey();
+        return headers.containsKey(name)
+                && (condition.getValue() == null || HeaderValues.isEqual(condition.getValue(), headers.get(name)));
     }
 
     /** Validates the arguments of a binding. Returns the error message, or empty if they are valid. */

@@ -14,7 +14,7 @@ record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
     void addExactMatches(String key, Matches matches) {
         BindingDefinition next = bindings.ceiling(BindingOrder.lowerBound(source, key));
         while (next != null && next.bindingKey().equals(key)) {
-            matches.add(next.destination());
+            matches.add(next);
             next = bindings.higher(next);
         }
     }

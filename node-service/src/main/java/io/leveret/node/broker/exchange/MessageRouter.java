@@ -19,21 +19,39 @@ public final class MessageRouter {
 
     /** Routes a message published to {@code start}. {@code exchanges} looks up the others; missing ones are skipped. */
     public static Result route(Exchange start, RoutingInput input, Function<String, @Nullable Exchange> exchanges) {
-        Matches matches = new Matches();
+        return route(start, input, exchanges, null);
+    }
+
+    /** Also records each decision in {@code trace}, unless it is null. */
+    public static Result route(
+            Exchange start,
+            RoutingInput input,
+            Function<String, @Nullable Exchange> exchanges,
+            @Nullable RouteTrace trace) {
+        Matches matches = new Matches(trace == null ? null : trace::onMatch);
         matches.addExchange(start.definition().name().value());
         RouteDependency dependency = RouteDependency.NOTHING;
         for (String name = matches.pendingExchanges().poll();
                 name != null;
                 name = matches.pendingExchanges().poll()) {
             if (name.isEmpty()) {
+                if (trace != null) {
+                    trace.onExchange(name, null);
+                }
                 dependency = dependency.combine(RouteDependency.KEYS);
                 matchDefaultExchange(input.routingKeys(), matches);
                 continue;
             }
             Exchange exchange = name.equals(start.definition().name().value()) ? start : exchanges.apply(name);
+            if (trace != null) {
+                trace.onExchange(name, exchange);
+            }
             if (exchange != null) {
                 dependency = dependency.combine(exchange.dependency());
-                exchange.match(input, matches);
+                boolean hasMatched = exchange.match(input, matches);
+                if (trace != null && !hasMatched) {
+                    trace.onUnmatched();
+                }
             }
         }
         return new Result(matches.queues(), dependency);

@@ -11,6 +11,7 @@ import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.exchange.Exchange;
 import io.leveret.node.broker.exchange.MessageRouter;
 import io.leveret.node.broker.exchange.RouteDependency;
+import io.leveret.node.broker.exchange.RouteTrace;
 import io.leveret.node.broker.exchange.RoutingInput;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,19 @@ final class RouteCache {
     private static final int ROUTE_BYTES = 130;
     private static final int QUEUE_BYTES = 32;
 
-    private final PolicyMatcherCache policies = new PolicyMatcherCache();
+    private final PolicyMatcherCache policies;
+    private final @Nullable RouteTrace trace;
     private volatile Generation current = new Generation(DefinitionsImage.EMPTY);
+
+    RouteCache() {
+        this(new PolicyMatcherCache(), null);
+    }
+
+    /** A cache with a {@code trace} serves only one message, because a cached route would record nothing. */
+    RouteCache(PolicyMatcherCache policies, @Nullable RouteTrace trace) {
+        this.policies = policies;
+        this.trace = trace;
+    }
 
     private static final class Generation {
         final DefinitionsImage image;
@@ -94,10 +106,14 @@ final class RouteCache {
     /** Routes a message, and caches the result if it is valid for other messages too. */
     List<QueueName> route(Entry entry, RoutingInput input) {
         VhostName vhost = entry.exchange.definition().name().vhost();
-        MessageRouter.Result result = MessageRouter.route(entry.exchange, input, name -> {
-            Entry other = find(vhost, name, entry.generation);
-            return other == null ? null : other.exchange;
-        });
+        MessageRouter.Result result = MessageRouter.route(
+                entry.exchange,
+                input,
+                name -> {
+                    Entry other = find(vhost, name, entry.generation);
+                    return other == null ? null : other.exchange;
+                },
+                trace);
         List<QueueName> queues = new ArrayList<>(result.queues().size());
         for (String name : result.queues()) {
             if (ShortString.fits(name)) {

@@ -16,6 +16,8 @@ import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.exchange.RouteTrace;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import java.util.Base64;
 import java.util.Map;
@@ -124,6 +126,14 @@ public final class VirtualHost {
                 firehose,
                 services.publishing(),
                 new PublishPath.UserContext(permissions, trace, recorder));
+    }
+
+    /**
+     * Routes a message and records how, without sending, counting or caching anything. Accepts an internal exchange.
+     * Throws {@link BrokerException} if the exchange does not exist, or CC or BCC is invalid.
+     */
+    public RoutedMessage traceRoute(Message message, DefinitionsImage image, RouteTrace trace) {
+        return new Router(name, services, new RouteCache(policies, trace)).route(message, image, false);
     }
 
     /** Refreshes an earlier routing result: drops deleted queues, and replaces redeclared ones. */

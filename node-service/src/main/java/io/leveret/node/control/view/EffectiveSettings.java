@@ -75,6 +75,11 @@ record EffectiveSettings(Map<PolicyKey, Object> values, Map<PolicyKey, String> s
                 : PolicyPrecedence.value(key.key(), arguments, policy);
     }
 
+    /** Names the policy that provides a value, or else says that an argument does. */
+    String describeSource(PolicyKey key) {
+        return sources.containsKey(key) ? "policy '" + sources.get(key) + "'" : "argument";
+    }
+
     /** Returns the value of a limit, or {@link Long#MAX_VALUE} if there is none. */
     long limit(PolicyKey key) {
         return values.get(key) instanceof Number value ? PolicyPrecedence.limit(key.key(), value) : Long.MAX_VALUE;

@@ -87,23 +87,33 @@ public final class MessageResource {
         ExchangeName exchange = ExchangeResource.name(request);
         PermissionChecker permissions = resources.permissions(request);
         permissions.checkPublish(exchange); // check access before parsing the body
-        String routingKey = request.requiredField("routing_key").asString("");
-        if (!ShortString.fits(routingKey)) {
-            throw ControlApiException.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
-        }
+        String routingKey = parseRoutingKey(request);
         String payload = request.requiredField("payload").asString("");
         request.requiredField("properties");
         JsonNode body = request.json();
-        byte[] header = JsonProperties.toBytes(body.path("properties"));
-        String sizeError = PublishPath.validateSize("size of the properties", header.length, MAX_HEADER_BYTES);
-        if (sizeError != null) {
-            throw toApiError(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, sizeError));
-        }
+        byte[] header = parseProperties(body);
         byte[] bytes = decodePayload(payload, body.path("payload_encoding").asString("string"));
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
         VirtualHost vhost = resources.vhost(exchange.vhost());
         return HandlerResponse.ok(publish(
                 vhost, vhost.publishPath(PublishSource.HTTP, permissions, () -> traceContext(request)), message));
+    }
+
+    static String parseRoutingKey(ControlRequest request) {
+        String routingKey = request.requiredField("routing_key").asString("");
+        if (!ShortString.fits(routingKey)) {
+            throw ControlApiException.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        return routingKey;
+    }
+
+    static byte[] parseProperties(JsonNode body) {
+        byte[] header = JsonProperties.toBytes(body.path("properties"));
+        String sizeError = PublishPath.validateSize("size of the properties", header.length, MAX_HEADER_BYTES);
+        if (sizeError != null) {
+            throw toApiError(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, sizeError));
+        }
+        return header;
     }
 
     private static byte[] decodePayload(String payload, String encoding) {

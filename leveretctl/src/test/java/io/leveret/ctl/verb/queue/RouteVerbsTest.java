@@ -1,0 +1,37 @@
+package io.leveret.ctl.verb.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RouteVerbsTest extends CtlTest {
+    private static final String REQUEST = "POST /exchanges/%2F/amq.default/explain-route";
+
+    @Test
+    void printsOneEscapedLinePerStep() {
+        answers.put(REQUEST, """
+                200 {"summary":"One queue.","warnings":["Stale."],"queues":["q"],"queue_count":1,"truncated":false,"steps":[
+                {"depth":0,"kind":"exchange","label":"Exchange","exchange":"","detail":""},
+                {"depth":1,"kind":"binding","label":"To","queue":"q","detail":"a\\nb"}]}""");
+        assertThat(run("explain_route", "", "q"))
+                .isEqualTo(new Run(0, "One queue.\nExchange 'amq.default'\n  To 'q': a\\012b\n", "Warning: Stale.\n"));
+        assertThat(run("explain_route", "", "q", "--formatter", "json").out()).contains("\"queue_count\":1");
+    }
+
+    @Test
+    void distinguishesAnOlderNodeFromAMissingExchange() {
+        assertThat(run("explain_route", "", "q").err()).contains("older release");
+        answers.put(REQUEST, "404 {\"error\":\"not_found\",\"reason\":\"no exchange\"}");
+        assertThat(run("explain_route", "", "q").err()).contains("no exchange").doesNotContain("older release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=1", "[]", ""})
+    void refusesHeadersThatAreNotAnObject(String headers) {
+        assertThat(run("explain_route", "", "q", "--headers", headers).err())
+                .contains("--headers must be a JSON object");
+    }
+}
