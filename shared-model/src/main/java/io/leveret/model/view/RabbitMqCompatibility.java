@@ -1,12 +1,17 @@
 package io.leveret.model.view;
 
 import io.leveret.model.RabbitMq;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.QueueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what RabbitMQ 3.13.7 would refuse or ignore in exported definitions. Deterministic. */
@@ -20,33 +25,88 @@ public final class RabbitMqCompatibility {
             queue-leader-locator queue-master-locator queue-mode queue-version stream-filter-size-bytes
             stream-max-segment-size-bytes target-group-size""".split("\\s", -1));
 
+    /** The shovel keys of Leveret and of later RabbitMQ releases. */
+    private static final List<String> REFUSED_SHOVEL_KEYS = List.of(
+            "dest-predeclared",
+            "internal",
+            "internal_owner",
+            "paused",
+            "src-consumer-name",
+            "src-definitions-uri",
+            "src-predeclared");
+
+    /** The keys that classic queues support only in Leveret. */
+    private static final List<PolicyKey> QUORUM_ONLY =
+            List.of(PolicyKey.DEAD_LETTER_STRATEGY, PolicyKey.DELIVERY_LIMIT);
+
+    private static final int MIN_FILTER_BYTES = 16;
+    private static final int MAX_FILTER_BYTES = 255;
+
     private RabbitMqCompatibility() {}
 
-    /** Returns a sentence for each policy, shovel and queue that RabbitMQ cannot take as it is. */
+    /** Whether RabbitMQ skips a policy with this key for queues of this type. */
+    public static boolean isUnsupported(@Nullable PolicyKey key, QueueType type) {
+        return (key == PolicyKey.DEAD_LETTER_STRATEGY && type == QueueType.CLASSIC)
+                || (key != null && key.has(PolicyKey.Trait.TYPED) && !type.isCoveredBy(key.appliesTo()));
+    }
+
+    /** Returns a sentence for each policy, shovel, queue and exchange that RabbitMQ cannot take as it is. */
     public static List<String> check(DefinitionsView definitions) {
         List<String> findings = new ArrayList<>();
         for (PolicyView policy : definitions.policies()) {
-            checkPolicy(describe("policy", policy.name(), policy.vhost()), policy.definition(), findings);
+            checkPolicy(
+                    describe("policy", policy.name(), policy.vhost()), policy.applyTo(), policy.definition(), findings);
         }
         for (ParameterView parameter : definitions.parameters()) {
             Map<?, ?> value = parameter.value() instanceof Map<?, ?> map ? map : Map.of();
             if (parameter.component().equals("operator_policy") && value.get("definition") instanceof Map<?, ?> keys) {
-                checkPolicy(describe("operator policy", parameter.name(), parameter.vhost()), keys, findings);
-            } else if ("local".equals(value.get("src-protocol")) || "local".equals(value.get("dest-protocol"))) {
-                findings.add(describe("shovel", parameter.name(), parameter.vhost())
-                        + " refuses the protocol local. Use amqp091.");
+                checkPolicy(
+                        describe("operator policy", parameter.name(), parameter.vhost()),
+                        value.get("apply-to"),
+                        keys,
+                        findings);
+            } else if (parameter.component().equals("shovel")) {
+                String subject = describe("shovel", parameter.name(), parameter.vhost());
+                addFinding(
+                        findings,
+                        subject + " refuses ",
+                        REFUSED_SHOVEL_KEYS.stream().filter(value::containsKey),
+                        ".");
+                if ("local".equals(value.get("src-protocol")) || "local".equals(value.get("dest-protocol"))) {
+                    findings.add(subject + " refuses the protocol local. Use amqp091.");
+                }
             }
         }
         for (DefinitionsView.ExportedQueue queue : definitions.queues()) {
-            String unknown = queue.arguments().keySet().stream()
-                    .filter(RabbitMqCompatibility::isExtension)
-                    .sorted()
-                    .collect(Collectors.joining(", "));
-            if (!unknown.isEmpty()) {
-                findings.add(describe("queue", queue.name(), queue.vhost()) + " ignores " + unknown + ".");
+            String subject = describe("queue", queue.name(), queue.vhost());
+            Set<String> arguments = queue.arguments().keySet();
+            if (!QueueType.declaredBy(queue.arguments()).replicatesByMajority()) {
+                addFinding(
+                        findings,
+                        subject + " refuses ",
+                        QUORUM_ONLY.stream().map(PolicyKey::argument).filter(arguments::contains),
+                        " for a classic queue.");
+            }
+            addFinding(
+                    findings,
+                    subject + " ignores ",
+                    arguments.stream().filter(RabbitMqCompatibility::isExtension),
+                    ".");
+        }
+        for (DefinitionsView.ExportedExchange exchange : definitions.exchanges()) {
+            if (exchange.type().startsWith("x-")) {
+                findings.add(describe("exchange", exchange.name(), exchange.vhost()) + " refuses the type "
+                        + exchange.type() + ", unless a plugin provides it.");
             }
         }
         return findings;
+    }
+
+    private static void addFinding(List<String> findings, String prefix, Stream<String> names, String suffix) {
+        String list = names.sorted().collect(Collectors.joining(", "));
+        if (!list.isEmpty()) {
+            findings.add(prefix + list + suffix);
+        }
     }
 
     private static boolean isExtension(String argument) {
@@ -54,22 +114,53 @@ public final class RabbitMqCompatibility {
         return key != null && !key.has(PolicyKey.Trait.ARGUMENT_ONLY) && !KEYS.contains(key.key());
     }
 
-    private static void checkPolicy(String subject, Map<?, ?> definition, List<String> findings) {
-        List<String> refused = definition.keySet().stream()
-                .map(String::valueOf)
-                .filter(key -> !KEYS.contains(key))
-                .sorted()
-                .collect(Collectors.toCollection(ArrayList::new));
-        if (definition.get(PolicyKey.DELIVERY_LIMIT.key()) instanceof Number limit && limit.longValue() < 0) {
-            refused.add("a negative delivery-limit");
+    private static void checkPolicy(
+            String subject, @Nullable Object applyTo, Map<?, ?> definition, List<String> findings) {
+        Map<String, Object> keys = new TreeMap<>();
+        definition.forEach((key, value) -> keys.put(String.valueOf(key), value));
+        addFinding(
+                findings,
+                subject + " refuses ",
+                keys.keySet().stream().filter(key -> !KEYS.contains(key)),
+                PolicyInheritance.inherits(keys)
+                        ? ". It applies only one policy, so copy the inherited keys, such as ha-mode, into this one, and raise its priority."
+                        : ".");
+        addFinding(
+                findings,
+                subject + " refuses the value of ",
+                keys.keySet().stream().filter(key -> isOutOfRange(PolicyKey.of(key), keys.get(key))),
+                ".");
+        ApplyTo scope = ApplyTo.of(String.valueOf(applyTo)).orElse(ApplyTo.ALL);
+        for (QueueType type : QueueType.DECLARABLE) {
+            // Skipping a policy makes no difference if none of its keys has an effect on this type here.
+            boolean hasEffect = keys.keySet().stream()
+                    .map(PolicyKey::of)
+                    .anyMatch(key -> key != null && key != PolicyKey.INHERIT && type.isCoveredBy(key.appliesTo()));
+            if (hasEffect
+                    && type.isCoveredBy(scope)
+                    && type.inapplicableKeysOf(keys).isEmpty()) {
+                addFinding(
+                        findings,
+                        subject + " skips the whole policy for " + type.keyword()
+                                + " queues. To keep its other keys for them, give them one without ",
+                        keys.keySet().stream()
+                                .filter(key -> KEYS.contains(key) && isUnsupported(PolicyKey.of(key), type)),
+                        ".");
+            }
         }
-        if (!refused.isEmpty()) {
-            boolean inherits = Boolean.TRUE.equals(definition.get(PolicyKey.INHERIT.key()));
-            findings.add(subject + " refuses " + String.join(", ", refused) + "."
-                    + (inherits
-                            ? " It applies only one policy, so copy the inherited keys, such as ha-mode, into this one."
-                            : ""));
+    }
+
+    private static boolean isOutOfRange(@Nullable PolicyKey key, @Nullable Object value) {
+        if (key == null || !(value instanceof Number number)) {
+            return false;
         }
+        return switch (key) {
+            case DELIVERY_LIMIT -> number.longValue() < 0;
+            case TARGET_GROUP_SIZE -> number.longValue() < 1;
+            case STREAM_FILTER_SIZE_BYTES ->
+                number.longValue() < MIN_FILTER_BYTES || number.longValue() > MAX_FILTER_BYTES;
+            default -> false;
+        };
     }
 
     private static String describe(String kind, String name, @Nullable String vhost) {

@@ -90,7 +90,7 @@ class PlanVerbsTest extends CtlTest {
     void goingBackNamesWhatRabbitMqLacks() {
         answers.put("POST /migration/back", "204");
         answers.put("GET /definitions", """
-                200 {"parameters":[],"policies":[{"name":"p","priority":0,"definition":{"inherit":true,"ha-mode":"all"}}],
+                200 {"parameters":[],"exchanges":[],"policies":[{"name":"p","priority":0,"definition":{"inherit":true,"ha-mode":"all"}}],
                 "queues":[{"name":"q","durable":true,"auto_delete":false,"arguments":{"x-max-priority":1,"x-cache-ttl":1}}]}""");
         assertThat(List.of(run("export_definitions", "--for-rabbitmq", "-"), run("migrate", "back")))
                 .allSatisfy(run -> assertThat(run.err())

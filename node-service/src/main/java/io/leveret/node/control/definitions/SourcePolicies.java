@@ -7,6 +7,7 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.RabbitMqPattern;
+import io.leveret.model.view.RabbitMqCompatibility;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.control.http.Json;
 import java.util.Collection;
@@ -60,15 +61,9 @@ final class SourcePolicies {
     /** Returns the comma-separated keys that make RabbitMQ skip the policy for this queue type; empty if none. */
     static String unsupportedKeys(PolicyDefinition policy, QueueType type) {
         return policy.definition().keySet().stream()
-                .filter(name -> isUnsupported(PolicyKey.of(name), type))
+                .filter(name -> RabbitMqCompatibility.isUnsupported(PolicyKey.of(name), type))
                 .sorted()
                 .collect(Collectors.joining(", "));
-    }
-
-    /** {@code PolicyComparisonIT} verifies this against RabbitMQ 3.13.7. */
-    private static boolean isUnsupported(@Nullable PolicyKey key, QueueType type) {
-        return (key == PolicyKey.DEAD_LETTER_STRATEGY && type == QueueType.CLASSIC)
-                || (key != null && key.has(PolicyKey.Trait.TYPED) && !type.isCoveredBy(key.appliesTo()));
     }
 
     /** Returns whether RabbitMQ 4 applies the policy to classic queues, although 3.13 skips it. */
