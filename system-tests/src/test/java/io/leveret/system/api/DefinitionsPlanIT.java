@@ -83,7 +83,9 @@ class DefinitionsPlanIT {
         String file = write(definitions("base", "'max-length':77"));
         assertThat(cluster.ctl(1, "import_definitions", "--dry-run", file).out())
                 .containsPattern("Risk .*ha-mode");
-        assertThat(cluster.ctl(1, "import_definitions", file).code()).isZero();
+        Cluster.Output imported = cluster.ctl(1, "import_definitions", file);
+        assertThat(imported.code()).isZero();
+        assertThat(imported.err()).contains("loses ha-mode");
         assertThat(cluster.get("/api/timeline?kind=policy&vhost=plan&last=1").toString())
                 .containsSubsequence("before", "ha-mode", "after", "max-length");
     }

@@ -151,13 +151,17 @@ public final class DefinitionVerbs {
     }
 
     private static void printReport(Invocation call, ImportReport report) {
+        List<SettingsChange> effects = Objects.requireNonNullElse(report.effects(), List.of());
         if (call.has("dry-run") || call.has("report")) {
             report.objects().forEach(object -> call.print(object.line()));
-            printEffects(call, Objects.requireNonNullElse(report.effects(), List.of()));
+            printEffects(call, effects);
             call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
                     + report.summary() + ".");
         } else {
             report.remarks().forEach(call::printInfo);
+            effects.stream()
+                    .filter(SettingsChange::isRisky)
+                    .forEach(effect -> call.warn("in vhost '" + effect.vhost() + "', " + effect.sentence() + "."));
             // Print RabbitMQ's message, which scripts expect, although the import has already completed.
             call.printInfo(
                     "Successfully started definition import. This process is asynchronous and can take some time.");

@@ -1,6 +1,7 @@
 package io.leveret.node.control.definitions;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.control.resource.broker.OverviewResource;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ public final class DefinitionsFile {
             List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
     private static final List<String> VHOST_SECTIONS =
             List.of("parameters", "policies", "queues", "exchanges", "bindings");
+
+    static final List<String> SECTIONS =
+            Stream.concat(CLUSTER_SECTIONS.stream(), VHOST_SECTIONS.stream()).toList();
 
     /** Matches RabbitMQ versions up to 3.5, which supported only MD5 and so export no hashing algorithm. */
     private static final Pattern MD5_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
@@ -48,7 +52,9 @@ public final class DefinitionsFile {
     /** Adds a file's entries. {@code prefix} is prepended to their locations in the report, to identify the file. */
     DefinitionsFile add(String prefix, JsonNode json) {
         hasPolicyList |= json.has("policies");
-        isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
+        isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT)
+                || json.path("policies").values().stream()
+                        .anyMatch(policy -> policy.path("definition").has(PolicyKey.INHERIT.key()));
         isFromRabbitMq4 |= Stream.of("rabbit_version", "rabbitmq_version")
                 .map(field -> json.path(field).asString(""))
                 .anyMatch(RABBITMQ_4_OR_LATER.asMatchPredicate());
@@ -120,7 +126,7 @@ public final class DefinitionsFile {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether Leveret exported the file. Any other file is assumed to be written for RabbitMQ. */
+    /** Whether Leveret exported the file, or it uses {@code inherit}. Any other is assumed to be for RabbitMQ. */
     boolean isFromLeveret() {
         return isFromLeveret;
     }

@@ -11,17 +11,19 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.broker.definitions.PolicyReplacement;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.view.SettingsDiff;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -37,6 +39,8 @@ final class DefinitionsReconciler {
 
     /** Maximum size of a vhost's policy changes, which must fit into one Raft entry. */
     private static final int MAX_BATCH_BYTES = 2_000_000;
+
+    private static final int MAX_REMOVALS_IN_FLIGHT = 128;
 
     private final MetadataStore store;
     private final DefinitionsImport additions;
@@ -124,7 +128,7 @@ final class DefinitionsReconciler {
         return batch;
     }
 
-    /** Applies the {@link #plan}. {@code progress} receives the number of imported changes. */
+    /** Applies the {@link #plan}. {@code progress} receives the number of additions and removals so far. */
     void apply(String author, IntConsumer progress) {
         Consumer<Phase> importer =
                 phase -> additions.submit(change -> Phase.of(change) == phase, author, progress, (step, reason) -> {
@@ -140,9 +144,12 @@ final class DefinitionsReconciler {
             replacePolicies(vhost -> !before.queues(vhost).isEmpty(), author);
             importer.accept(Phase.SHOVELS);
             Await.result(store.whenPropagated());
-            pruning.removals().stream()
-                    .filter(removal -> Phase.of(removal.change()) != Phase.POLICIES)
-                    .forEach(removal -> remove(removal, author));
+            int done = additions.changeCount();
+            for (List<PrunePlanner.Removal> batch : removalBatches()) {
+                remove(batch, author);
+                done += batch.size();
+                progress.accept(done);
+            }
             Await.result(store.whenPropagated());
         } catch (ControlApiException e) {
             // Other statuses would claim that nothing has changed.
@@ -156,32 +163,60 @@ final class DefinitionsReconciler {
     private void replacePolicies(Predicate<VhostName> filter, String author) {
         policyBatches.forEach((vhost, batch) -> {
             if (filter.test(vhost)) {
-                submit("the policies of vhost '" + vhost + "'", batch, author);
+                awaitAccepted("the policies of vhost '" + vhost + "'", submit(batch, author));
             }
         });
     }
 
-    private void remove(PrunePlanner.Removal removal, String author) {
-        ClusterImage cluster = Await.result(store.clusterUpToDate());
-        DefinitionChange.AppliedChange now = removal.change().applyTo(cluster.definitions());
-        if (now.outcome().kind() != Outcome.Kind.DELETED || !now.delta().equals(removal.delta())) {
-            throw conflict(removal.description(), "it has changed meanwhile");
-        }
-        if (removal.change() instanceof DefinitionChange.DeleteQueue delete) {
-            String reason = queues.delete(delete.queue(), author);
-            if (reason != null) {
-                throw conflict(removal.description(), reason);
+    /** Groups removals of one kind. Exchanges go singly, because one may be unused only once another is gone. */
+    private List<List<PrunePlanner.Removal>> removalBatches() {
+        List<List<PrunePlanner.Removal>> batches = new ArrayList<>();
+        List<PrunePlanner.Removal> batch = new ArrayList<>();
+        for (PrunePlanner.Removal removal : pruning.removals()) {
+            if (Phase.of(removal.change()) == Phase.POLICIES) {
+                continue;
             }
-        } else {
-            submit(removal.description(), removal.change(), author);
+            if (batch.isEmpty()
+                    || batch.size() == MAX_REMOVALS_IN_FLIGHT
+                    || batch.get(0).change().getClass() != removal.change().getClass()
+                    || !removal.delta().exchangesDeleted().isEmpty()) {
+                batch = new ArrayList<>();
+                batches.add(batch);
+            }
+            batch.add(removal);
+        }
+        return batches;
+    }
+
+    private void remove(List<PrunePlanner.Removal> batch, String author) {
+        DefinitionsImage image = Await.result(store.clusterUpToDate()).definitions();
+        for (PrunePlanner.Removal removal : batch) {
+            DefinitionChange.AppliedChange now = removal.change().applyTo(image);
+            if (now.outcome().kind() != Outcome.Kind.DELETED || !now.delta().equals(removal.delta())) {
+                throw conflict(removal.description(), "it has changed meanwhile");
+            }
+            image = now.image();
+        }
+        List<CompletionStage<Optional<String>>> refusals =
+                batch.stream().map(removal -> submit(removal.change(), author)).toList();
+        for (int i = 0; i < batch.size(); i++) {
+            awaitAccepted(batch.get(i).description(), refusals.get(i));
         }
     }
 
-    private void submit(String description, DefinitionChange change, String author) {
-        Outcome.Refusal refusal = Await.result(store.submit(change, author)).refusal();
-        if (refusal != null) {
-            throw conflict(description, refusal.reason());
+    /** Completes with the reason if the change is refused. */
+    private CompletionStage<Optional<String>> submit(DefinitionChange change, String author) {
+        if (change instanceof DefinitionChange.DeleteQueue delete) {
+            return queues.delete(delete.queue(), author);
         }
+        return store.submit(change, author)
+                .thenApply(outcome -> Optional.ofNullable(outcome.refusal()).map(Outcome.Refusal::reason));
+    }
+
+    private static void awaitAccepted(String description, CompletionStage<Optional<String>> refusal) {
+        Await.result(refusal).ifPresent(reason -> {
+            throw conflict(description, reason);
+        });
     }
 
     private static ControlApiException conflict(String description, String reason) {

@@ -120,7 +120,7 @@ public final class DefinitionsResource {
 
     private HandlerResponse importAll(
             ControlRequest request, @Nullable VhostName vhost, BiConsumer<Integer, Integer> progress) {
-        DefinitionsFile definitions = parse(request, vhost);
+        DefinitionsFile definitions = new DefinitionsFile(vhost).add("", parse(request));
         resources.requireWritable();
         DefinitionsImport plan = localDefinitions
                 .get()
@@ -157,22 +157,25 @@ public final class DefinitionsResource {
                 .asNoOpIf(plan.changeCount() == 0);
     }
 
-    private static DefinitionsFile parse(ControlRequest request, @Nullable VhostName vhost) {
+    private static JsonNode parse(ControlRequest request) {
         JsonNode file = Json.parse(request.body());
         if (!file.isObject()) {
             throw ControlApiException.badRequest("failed_to_parse_json");
         }
-        return new DefinitionsFile(vhost).add("", file);
+        return file;
     }
 
     /** Plans a file. To apply it, the caller must name the id that the plan still has, so nodes keep no plans. */
     private HandlerResponse reconcile(ControlRequest request, @Nullable VhostName vhost, boolean shouldApply) {
-        DefinitionsFile file = parse(request, vhost).skipReservedQueues();
+        JsonNode json = parse(request);
+        PlanValidator.checkSections(json);
+        DefinitionsFile file = new DefinitionsFile(vhost).add("", json).skipReservedQueues();
         MetadataStore store = resources.requireWritable();
         if (shouldApply) {
             List.of(Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION).forEach(resources::requireFeature);
         }
         DefinitionsImport additions = localDefinitions.get().planImport(file, request.permissionHolder());
+        PlanValidator.checkEntries(file, additions.result());
         if (additions.hasRefusedEntries()) {
             throw ControlApiException.badRequest(PasswordRedactor.HIDDEN.redact(
                     String.join("\n", additions.report().faults())));
@@ -194,7 +197,11 @@ public final class DefinitionsResource {
         }
         return withProgress(request, progress -> {
             try {
-                reconciler.apply(request.author(), done -> progress.accept(done, additions.changeCount()));
+                reconciler.apply(
+                        request.author(),
+                        done -> progress.accept(
+                                done,
+                                additions.changeCount() + pruning.removals().size()));
             } finally {
                 recordPolicies(request, additions.cluster().definitions(), pruning.result());
             }

@@ -148,7 +148,7 @@ final class PrunePlanner {
                 binding.destination().kind().name().toLowerCase(Locale.ROOT),
                 binding.destination().name(),
                 binding.bindingKey(),
-                TopologyImportPlanner.exportedArguments(binding));
+                TopologyImportPlanner.exportedArguments(binding.arguments()));
         return listed.contains(List.of("bindings", binding.vhost().value(), key))
                 || RuntimeObjects.includes(binding, image);
     }

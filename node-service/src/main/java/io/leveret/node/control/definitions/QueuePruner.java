@@ -6,12 +6,13 @@ import io.leveret.model.control.QueueNames;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.control.http.Await;
 import io.leveret.node.metrics.NodeReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -57,20 +58,19 @@ final class QueuePruner {
         return metrics.consumers() > 0 ? IN_USE : null;
     }
 
-    /** Has the leader check and delete the queue in one step. Returns why it was kept, or null if it is gone. */
-    @Nullable
-    String delete(QueueName queue, String author) {
+    /** Has the leader check and delete the queue in one step. Completes with the reason if it is kept. */
+    CompletionStage<Optional<String>> delete(QueueName queue, String author) {
         QueueHandle handle = handles.apply(queue);
         CompletionStage<DeletionRequest.Result> result =
                 handle == null ? null : handle.deleteIf(new DeletionRequest(true, true, true, author));
         if (result == null) {
-            return UNKNOWN;
+            return CompletableFuture.completedFuture(Optional.of(UNKNOWN));
         }
-        return switch (Await.result(result).status()) {
-            case DELETED -> null;
-            case NOT_EMPTY -> NOT_EMPTY;
-            case IN_USE -> IN_USE;
-            case INCOMPLETE -> "a replica on a lost node may have messages";
-        };
+        return result.thenApply(deletion -> switch (deletion.status()) {
+            case DELETED -> Optional.empty();
+            case NOT_EMPTY -> Optional.of(NOT_EMPTY);
+            case IN_USE -> Optional.of(IN_USE);
+            case INCOMPLETE -> Optional.of("a replica on a lost node may have messages");
+        });
     }
 }

@@ -153,13 +153,13 @@ final class TopologyImportPlanner {
         return plan.image().bindingsFrom(source).stream()
                 .filter(binding -> !binding.arguments().isEmpty())
                 .map(binding -> new BindingDefinition(
-                        source, binding.destination(), binding.bindingKey(), exportedArguments(binding)))
+                        source, binding.destination(), binding.bindingKey(), exportedArguments(binding.arguments())))
                 .collect(Collectors.toSet());
     }
 
     /** Returns the arguments as an import reads them from an export, which loses a client's numeric types. */
-    static Map<String, Object> exportedArguments(BindingDefinition binding) {
-        return Json.toMap(Json.parse(Json.toBytes(binding.arguments())));
+    static Map<String, Object> exportedArguments(Map<String, Object> arguments) {
+        return Json.toMap(Json.parse(Json.toBytes(arguments)));
     }
 
     private static void throwIfPresent(Optional<String> error) {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plans, applies and prunes over the control API. Each test has a new vhost {@code v}. */
 class DefinitionsPlanTest {
@@ -225,15 +227,13 @@ class DefinitionsPlanTest {
     }
 
     @Test
-    void keepsListedObjectsThatAreSkippedOrAutoDelete() {
+    void keepsListedAutoDeleteExchange() {
         String exchange = "'exchanges':[{'name':'x','auto_delete':true}]";
         load("{'queues':[{'name':'q'}]," + exchange
                 + ",'bindings':[{'source':'x','destination':'q','destination_type':'queue'}]}");
-        DefinitionsPlan plan =
-                plan(TOPOLOGY, "{'queues':[{'name':'q','durable':true}],'bindings':[]," + exchange + "}");
+        DefinitionsPlan plan = plan(TOPOLOGY, "{'queues':[{'name':'q'}],'bindings':[]," + exchange + "}");
         assertThat(plan.changes()).isEmpty();
         assertThat(plan.kept()).singleElement().asString().contains("auto-delete exchange 'x'");
-        assertThat(plan.notes()).singleElement().asString().contains("skipped");
     }
 
     @Test
@@ -281,5 +281,55 @@ class DefinitionsPlanTest {
                             .changes())
                     .isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            arg 'durable'     | 'queues':[{'name':'q','durable':true}]
+            x-max-length      | 'queues':[{'name':'q','arguments':{'x-max-length':1}}]
+            x-cache-ttl       | 'queues':[{'name':'q','arguments':{'x-cache-ttl':1}}]
+            streams           | 'queues':[{'name':'s','type':'stream'}]
+            mean durable?     | 'queues':[{'name':'n','durabel':true}]
+            arg 'type'        | 'exchanges':[{'name':'x','type':'topic'}]
+            argument 'a'      | 'exchanges':[{'name':'x'}]
+            no queue 'typo'   | 'bindings':[{'source':'x','destination':'typo','destination_type':'queue'}]
+            mean routing_key? | 'bindings':[{'source':'x','destination':'q','destination_type':'queue','routingKey':'k'}]
+            mean policies?    | 'polices':[]
+            name is empty     | 'policies':[{'name':'','pattern':'','definition':{'ha-mode':'all'}}]
+            replaces it       | 'policies':[{'name':'p'},{'name':'p','pattern':'','definition':{'ha-mode':'all'}}]
+            """)
+    void refusesWhatAnImportSkipsOrIgnores(String error, String section) {
+        load("{'queues':[{'name':'q'}],'exchanges':[{'name':'x','arguments':{'a':1}}]}");
+        String file = "{" + section + "}";
+
+        expect(400, error, post("/definitions-plan/v", file));
+        expect(400, error, post("/definitions-apply/v", file));
+        expect(204, post("/definitions/v", file));
+    }
+
+    @Test
+    void acceptsExportWithTypedArgumentsAndVanishedServerNamedQueue() throws Exception {
+        converge("/v", "{'queues':[{'name':'quorum','durable':true,'type':'quorum','arguments':{'a':1.50,'b':null}}]}");
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(
+                    "q", true, false, false, Map.of("a", 0.1f, "b", new byte[] {1}, "c", List.of((short) 1)));
+            String temporary =
+                    channel.queueDeclare("", false, false, true, Map.of()).getQueue();
+            channel.queueBind(temporary, "amq.fanout", "");
+            String export = node.get("/definitions/v").body();
+            channel.queueDelete(temporary);
+
+            assertThat(plan(TOPOLOGY, export).changes()).isEmpty();
+        }
+    }
+
+    @Test
+    void doesNotCompareInheritingPoliciesWithRabbitMq() {
+        DefinitionsPlan plan = plan("/v", """
+                {'queues':[{'name':'q'}],'policies':[{'name':'ha','pattern':'','definition':{'ha-mode':'all'}},
+                 {'name':'retry','pattern':'','definition':{'inherit':true,'dead-letter-strategy':'at-least-once'}}]}""");
+
+        assertThat(plan.notes()).isEmpty();
     }
 }
