@@ -55,12 +55,6 @@ public record PolicyForm(
         return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
 
-    /** Creates a form for a policy that matches only the given queue. */
-    static PolicyForm forQueue(String vhost, String name, String queue, int priority) {
-        return new PolicyForm(
-                vhost, name, exactPattern(queue), "queues", Integer.toString(priority), List.of(blankRow()), List.of());
-    }
-
     static String exactPattern(String name) {
         return "^" + name.replaceAll("[\\p{Punct}&&[^-_]]", "\\\\$0") + "$";
     }
@@ -141,6 +135,10 @@ public record PolicyForm(
         }
         return withRows(
                 rows.stream().map(row -> kept.getOrDefault(row.key(), row)).toList());
+    }
+
+    PolicyForm without(List<String> keys) {
+        return withRows(rows.stream().filter(row -> !keys.contains(row.key())).toList());
     }
 
     PolicyForm withApplyTo(String newApplyTo) {

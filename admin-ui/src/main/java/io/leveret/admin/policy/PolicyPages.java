@@ -5,24 +5,29 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.view.PolicyReport;
+import io.leveret.model.definition.QueueType;
+import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.PolicyView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -83,20 +88,53 @@ class PolicyPages {
             form = PolicyForm.of(queries.get(PolicyOperations.forPath(path).get.at(in, edit)));
         } else if (request.getParameter("retry") != null && path.equals(POLICIES)) {
             NoAccessException.requireVhostAccess(frame.user(), in);
-            form = retryForm(in, request.getParameter("retry"));
-            model.addAttribute("createsQueue", true);
+            form = retryForm(in, request.getParameter("retry"), model);
         }
         return page(new EditorState(path, form, preview(path, form, frame, model)), frame, request, model);
     }
 
-    /** Returns a form that adds retries on top of the policies of one queue. */
-    private PolicyForm retryForm(String vhost, String queue) {
-        int priority = queries.get(PolicyOperations.EXPLAIN_QUEUE.at(vhost, queue)).policies().stream()
-                .filter(match -> match.applies() && match.kind().equals(PolicyReport.Setting.POLICY))
-                .mapToInt(PolicyReport.Match::priority)
-                .max()
-                .orElse(0);
-        return PolicyPreset.RETRY.applyTo(PolicyForm.forQueue(vhost, "retry-" + queue, queue, priority), false);
+    /** Returns a form that adds retries on top of the policies of one queue, or to a copy if it cannot inherit. */
+    private PolicyForm retryForm(String vhost, String queue, Model model) {
+        QueueType type =
+                QueueType.of(queries.get(QueueOperations.GET.at(vhost, queue)).type());
+        PolicyStack current = PolicyStack.of(queries.get(PolicyOperations.POLICIES.listInVhost.at(vhost)), queue, type);
+        List<String> unavailable = fetchUnavailableKeys();
+        boolean inherits = !unavailable.contains(PolicyKey.INHERIT.key());
+        String name = "retry-" + queue;
+        Map<String, Object> keys = current.definition();
+        if (current.contains(name)) {
+            keys = queries.get(PolicyOperations.POLICIES.get.at(vhost, name)).definition();
+        } else if (inherits) {
+            // Dead letters keep going where they are expected.
+            keys.keySet()
+                    .retainAll(List.of(PolicyKey.DEAD_LETTER_EXCHANGE.key(), PolicyKey.DEAD_LETTER_ROUTING_KEY.key()));
+        }
+        model.addAttribute("createsQueue", !keys.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key()));
+        PolicyForm form = PolicyForm.of(new PolicyView(
+                vhost, name, PolicyForm.exactPattern(queue), "queues", keys, current.priority() + 1, null));
+        return omit(unavailable, PolicyPreset.RETRY.applyTo(form, current.contains(name)), model);
+    }
+
+    /** Returns the optional keys of presets that the cluster refuses until all nodes are upgraded. */
+    private List<String> fetchUnavailableKeys() {
+        List<String> enabled = queries.find(ClusterOperations.LIST_FEATURES.at()).orElse(List.of()).stream()
+                .filter(flag -> flag.state().equals("enabled"))
+                .map(FeatureView::name)
+                .toList();
+        return Stream.of(PolicyKey.INHERIT, PolicyKey.DELIVERY_COUNT_MODE)
+                .filter(key -> !enabled.contains(key.featureFlag()))
+                .map(PolicyKey::key)
+                .toList();
+    }
+
+    private static PolicyForm omit(List<String> keys, PolicyForm form, Model model) {
+        model.addAttribute(
+                "omittedKeys",
+                form.rows().stream()
+                        .map(DefinitionRow::key)
+                        .filter(keys::contains)
+                        .toList());
+        return form.without(keys);
     }
 
     /** Applies a button, whose value is the name of a preset or a key. */
@@ -111,7 +149,7 @@ class PolicyPages {
         boolean exists = queries.get(PolicyOperations.forPath(path).list.at()).stream()
                 .anyMatch(policy ->
                         policy.vhost().equals(form.vhost()) && policy.name().equals(form.name()));
-        return preset.applyTo(form, exists);
+        return omit(fetchUnavailableKeys(), preset.applyTo(form, exists), model);
     }
 
     @PostMapping("/" + PATH_PATTERN)

@@ -175,7 +175,8 @@ class PolicyFormTest {
     @Test
     void thePatternOfAQueueEscapesItsName() {
         String queue = "a.b-c_(d|e)*[f]{1}\\E$^<g> #&/";
-        PolicyForm form = PolicyForm.forQueue("/", "p", queue, 0).add("ha-mode=all");
+        PolicyForm form = PolicyForm.of(Map.of("name", "p", "pattern", PolicyForm.exactPattern(queue)))
+                .add("ha-mode=all");
 
         assertThat(form.validate(false).faults()).isEmpty();
         assertThat(queue).matches(form.pattern());

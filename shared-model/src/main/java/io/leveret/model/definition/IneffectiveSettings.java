@@ -55,7 +55,7 @@ public final class IneffectiveSettings {
                 .map(key -> "classic queues skip this whole policy, because it has " + key
                         + (PolicyKey.of(key) == PolicyKey.DELIVERY_LIMIT
                                 ? ". Add delayed-retry-type, with the value disabled for a limit without delays."
-                                : ". Remove that key, or move it to a policy of its own."))
+                                : ". Remove that key, or move it to a policy of its own with inherit."))
                 .toList();
     }
 

@@ -102,6 +102,7 @@ class PolicyPresetsIT {
     @Test
     void retriesAreNotSavedWithoutTheirQueueAndMayUseAnExistingOne() throws Exception {
         queues.fill("parked");
+        cluster.policy("keep-parked", "^p", "{\"inherit\":true,\"queue-mode\":\"lazy\"}");
         chooseTask(RETRY, "retry");
         operator.unfolds("Find a key");
         operator.enters("Search the keys", "dead letter");
@@ -118,7 +119,10 @@ class PolicyPresetsIT {
 
         operator.enters(TARGET_PROMPT, "parked");
         save("retry");
-        operator.reads(".banner.ok", "also applies to that queue");
+        assertThat(queues.setting("parked", "delivery-limit")).isEmpty();
+        assertThat(queues.setting("parked", "queue-mode")).isEqualTo("lazy");
+        assertThat(cluster.get("/api/policies/%2F/keep-parked").path("pattern").asString())
+                .isEqualTo("^p");
         assertThat(cluster.get("/api/bindings/%2F/e/parked/q/parked")).hasSize(1);
         queues.assertHolds("parked", MESSAGES, 2);
     }
