@@ -18,6 +18,7 @@ import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
+import io.leveret.admin.web.page.SilenceRow;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
@@ -105,6 +106,7 @@ class ExchangePage {
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
         model.addAttribute("one", exchange);
         model.addAttribute("outcomes", OutcomePanel.ofExchange(queries, vhost, name));
+        model.addAttribute("silences", SilenceRow.of(queries, "exchange", vhost, exchange.name()));
         List<ExchangeView.Incoming> senders = exchange.incoming();
         model.addAttribute(
                 "incoming",

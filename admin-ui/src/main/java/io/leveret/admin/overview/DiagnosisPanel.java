@@ -17,7 +17,11 @@ import java.util.List;
 public record DiagnosisPanel(List<Row> rows, long total, String gap) {
 
     /** A queue and its diagnosis. */
-    public record Row(String vhost, String name, String link, String messages, DiagnosisNotice notice) {}
+    public record Row(String vhost, String name, String link, String messages, DiagnosisNotice notice) {
+        public String silenceLink() {
+            return Paths.silence(vhost, name, notice.diagnosis().kind());
+        }
+    }
 
     static DiagnosisPanel of(DiagnosisList list, ClusterState cluster) {
         List<Row> rows = list.queues().stream()
@@ -25,7 +29,9 @@ public record DiagnosisPanel(List<Row> rows, long total, String gap) {
                         queue.vhost(),
                         queue.name(),
                         Paths.queue(queue.vhost(), queue.name()),
-                        Formats.number(queue.messages()),
+                        new DiagnosisNotice(queue.diagnosis()).isDown()
+                                ? Formats.UNKNOWN
+                                : Formats.number(queue.messages()),
                         new DiagnosisNotice(queue.diagnosis())))
                 .toList();
         return new DiagnosisPanel(rows, list.total(), DiagnosisCache.describeGap(list, cluster));

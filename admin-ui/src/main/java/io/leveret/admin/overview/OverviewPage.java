@@ -9,10 +9,13 @@ import io.leveret.admin.web.page.AlarmBanners;
 import io.leveret.admin.web.page.DiagnosisCache;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.page.SilenceRow;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.api.BridgeOperations;
 import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
+import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
@@ -21,6 +24,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -33,6 +37,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 @Page
 class OverviewPage {
     private static final int MAX_RECENT_CHANGES = 6;
+    private static final int MAX_LISTED_DISCARDS = 1_000;
 
     private final BrokerQueries queries;
     private final History history;
@@ -79,6 +84,8 @@ class OverviewPage {
         model.addAttribute("bridges", frame.isMonitoring() ? bridgeNotices() : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("diagnoses", DiagnosisPanel.of(diagnoses.of(frame), cluster));
+        model.addAttribute("discards", DiscardPanel.of(diagnoses.of(frame), DiagnosisCache.MAX_QUEUES));
+        model.addAttribute("silenceCount", SilenceRow.all(queries, frame).size());
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
         model.addAttribute("ports", ports(overview.listeners(), request));
@@ -87,6 +94,15 @@ class OverviewPage {
         model.addAttribute("spans", Charts.spans(frame));
         model.addAttribute("charts", charts.of(span, frame, overview));
         return "overview/page";
+    }
+
+    @GetMapping("/discards")
+    String discards(@ModelAttribute("frame") PageFrame frame, Model model) {
+        Set<String> vhosts = frame.vhosts().stream().filter(frame::shows).collect(Collectors.toSet());
+        DiagnosisList list = queueList.diagnoses(new DiagnosisQuery(vhosts, MAX_LISTED_DISCARDS));
+        model.addAttribute("discards", DiscardPanel.of(list, MAX_LISTED_DISCARDS));
+        model.addAttribute("gap", DiagnosisCache.describeGap(list, frame.cluster()));
+        return "overview/discards";
     }
 
     /** Returns warnings about shovels, federation links and migrations. Nodes of earlier releases report none. */

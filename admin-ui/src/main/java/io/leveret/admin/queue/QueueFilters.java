@@ -33,7 +33,10 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
         List<Link> links = new ArrayList<>();
         links.add(new Link(Pill.of("", "All " + Formats.number(count(Map.of()))), "?", current.isEmpty()));
         for (DiagnosisKind kind : DiagnosisKind.values()) {
-            addLink(links, current, Pill.of("warn", kind.label()), DIAGNOSIS, kind.word());
+            // Queues that are down or paused have their own links below.
+            if (kind.isFoundByLeader() && kind != DiagnosisKind.PAUSED) {
+                addLink(links, current, Pill.of("warn", kind.label()), DIAGNOSIS, kind.word());
+            }
         }
         for (Verdict verdict : Verdict.values()) {
             if (!verdict.isFine()) {
@@ -82,6 +85,9 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
             return name -> matches;
         }
         DiagnosisKind wantedKind = DiagnosisKind.of(wanted);
+        if (group.verdict() == Verdict.DOWN) {
+            return name -> wantedKind == null || wantedKind == DiagnosisKind.DOWN;
+        }
         return name -> {
             double rank = diagnoses.of(group.queue().vhost(), name);
             return rank > 0 && (wantedKind == null || DiagnosisKind.ofRank(rank) == wantedKind);

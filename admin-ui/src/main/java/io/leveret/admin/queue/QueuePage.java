@@ -20,6 +20,7 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.page.SilenceRow;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
@@ -148,6 +149,7 @@ class QueuePage {
         }
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
+        model.addAttribute("silences", SilenceRow.of(queries, "queue", vhost, name));
         model.addAttribute(
                 "copies",
                 row.copies().stream()

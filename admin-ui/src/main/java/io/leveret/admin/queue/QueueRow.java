@@ -209,8 +209,8 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
         String finding = "This queue has " + Verdicts.finding(safety.reason(), List.of(safety));
         return switch (safety.verdict()) {
             case SAFE ->
-                "No confirmed message is lost and the queue stays available when any one node is lost: "
-                        + replicasInSync() + ".";
+                "The queue stays available and keeps its confirmed messages without any one node: " + replicasInSync()
+                        + ".";
             case TEMPORARY -> finding + ".";
             case AT_RISK, ONE_COPY, UNKNOWN ->
                 finding + (describeLeaderLoss().isEmpty() ? "" : ": " + describeLeaderLoss()) + ". "

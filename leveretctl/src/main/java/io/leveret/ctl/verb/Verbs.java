@@ -45,6 +45,7 @@ import io.leveret.ctl.verb.queue.QueueVerbs;
 import io.leveret.ctl.verb.queue.QuorumMemberVerbs;
 import io.leveret.ctl.verb.queue.QuorumVerbs;
 import io.leveret.ctl.verb.queue.RouteVerbs;
+import io.leveret.ctl.verb.queue.SilenceVerbs;
 import io.leveret.model.EditDistance;
 import java.util.Comparator;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class Verbs {
                     DefinitionVerbs.all(),
                     PlanVerbs.all(),
                     DiagnosisVerbs.all(),
+                    SilenceVerbs.all(),
                     EvalVerbs.all(),
                     FeatureVerbs.all(),
                     FederationVerbs.all(),

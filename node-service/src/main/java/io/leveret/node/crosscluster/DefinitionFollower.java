@@ -171,7 +171,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     /**
-     * Returns the definitions to add locally. Omits federation names, deletion protection, pauses, retry policies and external users' stored
+     * Returns the definitions to add locally. Omits federation names, deletion protection, pauses, silences, retry policies and external users' stored
      * permissions until their feature flags are enabled, because older nodes cannot read them.
      */
     private List<DefinitionChange> additions(Set<UserName> users) {
@@ -179,6 +179,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
         if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
             additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
+        }
+        if (!flags.isEnabled(Feature.DIAGNOSIS_SILENCES)) {
+            additions.removeIf(DefinitionChange.PutSilence.class::isInstance);
         }
         if (!flags.isEnabled(Feature.QUEUE_PAUSE)) {
             additions.removeIf(DefinitionChange.PauseQueue.class::isInstance);

@@ -71,6 +71,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Wraps an inheriting policy, with which release 1.2.0 would displace the mirroring policy below it. */
     private static final String INHERIT_WRAPPER = "with-inherit";
 
+    /** Wraps a silence, which release 1.2.0 cannot decode. */
+    private static final String SILENCE_WRAPPER = "with-silence";
+
     /** The changes that create and remove one definition. {@code remove} is null if it can only be replaced. */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
@@ -90,6 +93,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             } else if (entry.put instanceof PutPolicy put
                     && PolicyInheritance.inherits(put.policy().definition())) {
                 changes.add(wrap(INHERIT_WRAPPER, put));
+            } else if (entry.put instanceof DefinitionChange.PutSilence) {
+                changes.add(wrap(SILENCE_WRAPPER, entry.put));
             } else {
                 changes.add(entry.put instanceof PauseQueue ? wrap(PAUSE_WRAPPER, entry.put) : entry.put);
             }
@@ -106,7 +111,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
 
     private static DefinitionChange unwrap(DefinitionChange change) {
         return change instanceof PutGlobalParameter global
-                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER)
+                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER, SILENCE_WRAPPER)
                                 .contains(global.name())
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
@@ -258,6 +263,12 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .filter(binding -> binding.destination().kind() == Kind.EXCHANGE
                         || queues.contains(binding.destination().name()))
                 .forEach(binding -> entries.add(new Entry(new Bind(binding), new Unbind(binding))));
+        image.silences(vhost).forEach((key, silence) -> {
+            if (key.isExchange() || queues.contains(key.name())) {
+                entries.add(
+                        new Entry(new DefinitionChange.PutSilence(silence), new DefinitionChange.DeleteSilence(key)));
+            }
+        });
     }
 
     private static Set<ByteBuffer> encode(Stream<DefinitionChange> changes) {

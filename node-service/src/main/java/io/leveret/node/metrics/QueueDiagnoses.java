@@ -1,13 +1,22 @@
 package io.leveret.node.metrics;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.Diagnosis;
+import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.DiscardSummary;
 import io.leveret.node.broker.deadletter.DeadLetterQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.QueuePause;
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.diagnosis.FlowDiagnoser;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
+import io.leveret.node.broker.diagnosis.QueueContext;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,9 +36,13 @@ public final class QueueDiagnoses {
 
     private final DeadLetterQueues deadLetterQueues;
     private final NodeClock clock;
+    private final Supplier<DefinitionsImage> definitions;
     private volatile @Nullable CacheEntry cached;
 
-    private record CacheEntry(long timestampNanos, List<DiagnosedQueue> queues) {}
+    private record CacheEntry(long timestampNanos, Findings findings) {}
+
+    /** The diagnosed queues and the recent discards of queues, in any order. */
+    public record Findings(List<DiagnosedQueue> queues, List<DiscardSummary> discards) {}
 
     /** Diagnoses one queue without blocking. */
     @FunctionalInterface
@@ -41,20 +54,40 @@ public final class QueueDiagnoses {
     public QueueDiagnoses(Supplier<DefinitionsImage> definitions, NodeClock clock) {
         this.deadLetterQueues = new DeadLetterQueues(definitions, clock);
         this.clock = clock;
+        this.definitions = definitions;
     }
 
-    /** Returns a diagnoser for these queues. Internal queues get no diagnosis. Must not be called on an event loop. */
+    /** Returns a diagnoser for these queues. Must not be called on an event loop. */
     public Diagnoser diagnoserFor(Collection<QueueName> queues) {
         Predicate<QueueName> isDeadLetterQueue = deadLetterQueues.among(queues);
-        return (queue, flow) ->
-                QueueKind.of(queue).isInternal() ? null : FlowDiagnoser.diagnose(flow, isDeadLetterQueue.test(queue));
+        DefinitionsImage image = definitions.get();
+        long now = clock.currentTimeMillis();
+        return (queue, flow) -> FlowDiagnoser.diagnose(flow, context(image, queue, isDeadLetterQueue.test(queue), now));
     }
 
-    /** Returns the queues that have a diagnosis, in any order. {@code flows} may block, and is not always called. */
-    public List<DiagnosedQueue> list(int queueCount, Supplier<Map<QueueName, FlowSnapshot>> flows) {
+    private static QueueContext context(DefinitionsImage image, QueueName queue, boolean isDeadLetterQueue, long now) {
+        QueuePause pause = image.pause(queue);
+        return new QueueContext(
+                isDeadLetterQueue,
+                image.consumerHistory(queue),
+                pause == null || pause.hasEnd() ? 0 : now - pause.sinceMillis(),
+                kind -> isExpected(image, queue, kind, now));
+    }
+
+    /** Passive and internal queues have no consumers, but the latter can fail to pass on delayed messages. */
+    private static boolean isExpected(DefinitionsImage image, QueueName queue, DiagnosisKind kind, long now) {
+        return image.role(queue.vhost()) == VhostReplicationState.Role.PASSIVE
+                || (QueueKind.of(queue).isInternal()
+                        && kind != DiagnosisKind.DEAD_LETTERS_BLOCKED
+                        && kind != DiagnosisKind.DISCARDING)
+                || image.isSilenced(queue.vhost(), queue.value(), kind, now);
+    }
+
+    /** Diagnoses all queues. {@code flows} may block, and is not always called. */
+    public Findings list(int queueCount, Supplier<Map<QueueName, FlowSnapshot>> flows) {
         CacheEntry entry = cached;
         if (entry != null && clock.nanoTime() - entry.timestampNanos() < MAX_AGE_NANOS) {
-            return entry.queues();
+            return entry.findings();
         }
         Map<QueueName, FlowSnapshot> byQueue = flows.get();
         Diagnoser diagnoser = diagnoserFor(byQueue.keySet());
@@ -66,7 +99,65 @@ public final class QueueDiagnoses {
                         queue.vhost().value(), queue.value(), flow.backlog().messages(), diagnosis));
             }
         });
-        cached = queueCount > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), queues) : null;
-        return queues;
+        Findings findings = new Findings(queues, summarize(byQueue));
+        cached = queueCount > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), findings) : null;
+        return findings;
+    }
+
+    private List<DiscardSummary> summarize(Map<QueueName, FlowSnapshot> flows) {
+        DefinitionsImage image = definitions.get();
+        long now = clock.currentTimeMillis();
+        List<DiscardSummary> summaries = new ArrayList<>();
+        flows.forEach((queue, flow) -> {
+            for (RecentDiscards discards : flow.discards()) {
+                if (discards.concernsQueue()
+                        && flow.periodMillis() > 0
+                        && !isExpected(image, queue, DiagnosisKind.DISCARDING, now)) {
+                    summaries.add(summary(queue.vhost(), "queue", queue.value(), discards, flow.periodMillis()));
+                }
+            }
+        });
+        return summaries;
+    }
+
+    /** Summarises what exchanges have dropped on this node, unless that is silenced. */
+    public static List<DiscardSummary> summarizeUnroutable(
+            Map<ExchangeName, RecentDiscards> dropped, DefinitionsImage image, long nowMillis) {
+        List<DiscardSummary> summaries = new ArrayList<>();
+        dropped.forEach((exchange, discards) -> {
+            if (!image.isSilenced(exchange.vhost(), exchange.value(), DiagnosisKind.UNROUTABLE, nowMillis)) {
+                summaries.add(summary(
+                        exchange.vhost(),
+                        "exchange",
+                        exchange.value(),
+                        discards,
+                        QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
+            }
+        });
+        return summaries;
+    }
+
+    private static DiscardSummary summary(
+            VhostName vhost, String type, String name, RecentDiscards discards, long periodMillis) {
+        return new DiscardSummary(
+                vhost.value(),
+                type,
+                name,
+                discards.reason().word(),
+                discards.count(),
+                discards.windowMillis() / 1_000,
+                discards.idleMillis() / 1_000,
+                FlowDiagnoser.isSustained(discards, periodMillis),
+                discards.cause(),
+                discards.target());
+    }
+
+    /** Returns the entry for a queue without a working leader, whose length is unknown. */
+    public static DiagnosedQueue down(QueueName queue, String cause) {
+        return new DiagnosedQueue(
+                queue.vhost().value(),
+                queue.value(),
+                0,
+                new Diagnosis(DiagnosisKind.DOWN.word(), Diagnosis.CRITICAL, "down: " + cause, 0));
     }
 }

@@ -339,6 +339,8 @@ final class Broker implements MemberCommands.OpenBroker {
         register(dataDir.startProbe(stallDetector, faultHandler));
         register(new PauseExpiryMonitor(store, components.timeline, loops.next(), clock))
                 .start();
+        register(new ConsumerHistoryRecorder(store, components.deps.replicas(), loops.next()))
+                .scheduleRound();
     }
 
     /**

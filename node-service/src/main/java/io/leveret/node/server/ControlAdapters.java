@@ -10,6 +10,7 @@ import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.MessageLedger;
+import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LeaderReader;
@@ -211,7 +212,7 @@ final class ControlAdapters {
 
         @Override
         public CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues) {
-            return FlowCollector.collect(replicas, queues);
+            return FlowCollector.collect(replicas, queues, QueueLeader::flow);
         }
 
         @Override

@@ -45,6 +45,7 @@ import io.leveret.node.control.resource.broker.QueueListResource;
 import io.leveret.node.control.resource.broker.QueueResource;
 import io.leveret.node.control.resource.broker.RouteExplanationResource;
 import io.leveret.node.control.resource.broker.SetAsideResource;
+import io.leveret.node.control.resource.broker.SilenceResource;
 import io.leveret.node.control.resource.broker.TailResource;
 import io.leveret.node.control.resource.broker.TopologyResource;
 import io.leveret.node.control.resource.broker.VhostResource;
@@ -172,7 +173,8 @@ final class ControlApi {
         new QueueResource(resources, leaders, queues).addTo(routes);
         new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
-        new DiagnosisResource(resources).addTo(routes);
+        new DiagnosisResource(resources, running(broker -> broker.unroutable), clock).addTo(routes);
+        new SilenceResource(resources, clock).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new RouteExplanationResource(resources, vhosts).addTo(routes);
         new TopologyResource(resources).addTo(routes);

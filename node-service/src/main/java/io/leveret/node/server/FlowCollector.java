@@ -1,7 +1,7 @@
 package io.leveret.node.server;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.diagnosis.FlowSnapshot;
+import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the input for diagnoses from the local leaders, on their event loops. Thread-safe. */
 final class FlowCollector {
@@ -25,9 +27,9 @@ final class FlowCollector {
 
     private record Target(LocalReplica replica, long epoch) {}
 
-    /** Omits the queues that are empty, or that this node does not lead. */
-    static CompletionStage<Map<QueueName, FlowSnapshot>> collect(
-            LocalReplicas replicas, Collection<QueuePlacement> queues) {
+    /** Omits the queues that this node does not lead, or for which the reader returns null. */
+    static <T> CompletionStage<Map<QueueName, T>> collect(
+            LocalReplicas replicas, Collection<QueuePlacement> queues, Function<QueueLeader, @Nullable T> reader) {
         Map<SerialExecutor, List<Target>> byLoop = new HashMap<>();
         for (QueuePlacement queue : queues) {
             LocalReplica replica = replicas.replica(queue.incarnation());
@@ -36,22 +38,23 @@ final class FlowCollector {
                         .add(new Target(replica, queue.epoch()));
             }
         }
-        Map<QueueName, FlowSnapshot> flows = new ConcurrentHashMap<>();
+        Map<QueueName, T> results = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
         byLoop.forEach((loop, targets) -> {
             for (int from = 0; from < targets.size(); from += MAX_QUEUES_PER_TASK) {
                 List<Target> chunk = targets.subList(from, Math.min(targets.size(), from + MAX_QUEUES_PER_TASK));
-                tasks.add(CompletableFuture.runAsync(() -> chunk.forEach(target -> read(target, flows)), loop));
+                tasks.add(
+                        CompletableFuture.runAsync(() -> chunk.forEach(target -> read(target, reader, results)), loop));
             }
         });
-        return CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)).thenApply(ignored -> flows);
+        return CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)).thenApply(ignored -> results);
     }
 
-    private static void read(Target target, Map<QueueName, FlowSnapshot> flows) {
+    private static <T> void read(Target target, Function<QueueLeader, @Nullable T> reader, Map<QueueName, T> results) {
         Leadership leadership = target.replica().leadership(target.epoch());
-        FlowSnapshot flow = leadership == null ? null : leadership.queue().flow();
-        if (flow != null) {
-            flows.put(target.replica().name(), flow);
+        T result = leadership == null ? null : reader.apply(leadership.queue());
+        if (result != null) {
+            results.put(target.replica().name(), result);
         }
     }
 }

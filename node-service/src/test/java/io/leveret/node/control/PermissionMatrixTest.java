@@ -139,6 +139,10 @@ class PermissionMatrixTest {
                         "read:queue",
                         new AMQP.Queue.Purge.Builder().queue("queue").build()),
                 new Row("PUT queues/{vhost}/{name}/pause", "/queues/%2F/queue/pause", "", "configure:queue", null),
+                silenceRow("PUT", "queues", "queue", "growing"),
+                silenceRow("DELETE", "queues", "queue", "growing"),
+                silenceRow("PUT", "exchanges", "topic", "unroutable"),
+                silenceRow("DELETE", "exchanges", "topic", "unroutable"),
                 new Row("PUT queues/{vhost}/{name}/resume", "/queues/%2F/queue/resume", "", "configure:queue", null),
                 new Row(
                         "POST queues/{vhost}/{name}/get",
@@ -275,6 +279,7 @@ class PermissionMatrixTest {
         external = new ExternalUsers();
         node = new ControlFixture(directory, external.settings());
         node.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.DIAGNOSIS_SILENCES.flag()));
         expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));
         grant(Set.of());
         connection = connect("pw");
@@ -431,6 +436,9 @@ class PermissionMatrixTest {
     private static void check(Row row, Set<String> granted, String caller, Connection over) throws Exception {
         boolean isAllowed = granted.size() == row.needs().split(" ").length;
         objects();
+        if (row.route().matches("DELETE .*/silences/.*")) {
+            node.ask("PUT", row.path(), "");
+        }
         Reply reply = node.ask(row.route().split(" ")[0], row.path(), row.body(), caller);
         assertThat(reply.status() < 400)
                 .as("%s with %s: %s %s", row, granted, reply.status(), reply.body())
@@ -500,5 +508,14 @@ class PermissionMatrixTest {
                 .map(each -> each.substring(permission.length() + 1))
                 .toList();
         return names.isEmpty() ? "" : "^(" + String.join("|", names) + ")$";
+    }
+
+    private static Row silenceRow(String method, String type, String name, String kind) {
+        return new Row(
+                method + " " + type + "/{vhost}/{name}/silences/{kind}",
+                "/" + type + "/%2F/" + name + "/silences/" + kind,
+                "",
+                "configure:" + name,
+                null);
     }
 }

@@ -104,6 +104,22 @@ class CopiedDefinitionsTest extends TwoClusters {
     }
 
     @Test
+    void aSilenceFollowsOnceAllPassiveNodesSupportIt() throws Exception {
+        String path = "/queues/$/batch/silences/no_consumer";
+        first.define(FeatureFlags.changeToEnable(Feature.DIAGNOSIS_SILENCES.flag()));
+        declare(channel(first), "batch", Map.of());
+        ok(first, "PUT", path, "");
+        follow(second, first);
+        assertThat(get(second, "/silences/$")).isEmpty();
+
+        second.define(FeatureFlags.changeToEnable(Feature.DIAGNOSIS_SILENCES.flag()));
+        await().atMost(SOON).until(() -> get(second, "/silences/$").size() == 1);
+        ControlFixture.expect(400, "is passive", ask(second, "DELETE", path, ""));
+        ok(first, "DELETE", path, "");
+        await().atMost(SOON).until(() -> get(second, "/silences/$").isEmpty());
+    }
+
+    @Test
     void aRetryPolicyFollowsOnceAllPassiveNodesSupportIt() {
         first.define(FeatureFlags.changeToEnable(Feature.DELAYED_RETRY.flag()));
         ok(

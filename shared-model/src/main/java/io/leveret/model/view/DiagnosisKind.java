@@ -3,7 +3,7 @@ package io.leveret.model.view;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The problems that a queue's flow of messages can have. A queue with several is diagnosed with the first. */
+/** The problems that a flow of messages can have. The order is part of a rank, so new kinds go last. */
 public enum DiagnosisKind {
     /** Consumers keep requeueing the same message. */
     REDELIVERY_LOOP("Redelivery loop"),
@@ -12,7 +12,17 @@ public enum DiagnosisKind {
     /** Messages are waiting, and no client takes them. */
     NO_CONSUMER("No consumer"),
     /** Messages arrive faster than they leave. */
-    GROWING("Growing");
+    GROWING("Growing"),
+    /** Dead letters wait for a target that is missing, full or down. */
+    DEAD_LETTERS_BLOCKED("Dead letters blocked"),
+    /** Messages wait in a queue whose pause has no end time. */
+    PAUSED("Paused"),
+    /** The queue has no working leader. */
+    DOWN("Down"),
+    /** The queue keeps discarding messages. */
+    DISCARDING("Discarding"),
+    /** An exchange keeps dropping messages that match no binding. */
+    UNROUTABLE("Unroutable");
 
     /** A {@link DiagnosedQueue#rank rank} modulo this number identifies the kind. */
     static final int RANK_MODULUS = 16;
@@ -30,6 +40,17 @@ public enum DiagnosisKind {
 
     public String label() {
         return label;
+    }
+
+    /** Whether a queue's leader finds this problem. Only these kinds can be silenced for a queue. */
+    public boolean isFoundByLeader() {
+        return this != DOWN && this != UNROUTABLE;
+    }
+
+    /** Returns the label of a kind, or its name if this release does not know it. */
+    public static String labelOf(String word) {
+        DiagnosisKind kind = of(word);
+        return kind == null ? word : kind.label;
     }
 
     /** Returns the kind with this name, or null if this release does not know it. */

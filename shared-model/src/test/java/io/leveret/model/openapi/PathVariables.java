@@ -16,7 +16,10 @@ final class PathVariables {
             case "user" -> "The name of the user.";
             case "exchange" -> "The name of the topic exchange.";
             case "source" -> "The name of the source exchange.";
-            case "kind" -> "The kind of destination: `q` for a queue, or `e` for an exchange.";
+            case "kind" ->
+                operation.template().pattern().contains("/silences/")
+                        ? "The kind of diagnosis: for a queue one such as `no_consumer`, and for an exchange `unroutable`."
+                        : "The kind of destination: `q` for a queue, or `e` for an exchange.";
             case "destination" -> "The name of the destination queue or exchange.";
             case "key" -> "The `properties_key` of the binding.";
             case "id" -> root.equals("queues") ? "The `id` from the list of messages." : "The `id` of the link.";

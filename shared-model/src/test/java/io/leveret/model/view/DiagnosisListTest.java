@@ -38,4 +38,21 @@ class DiagnosisListTest {
         }
         assertThat(DiagnosisKind.ofRank(0)).isNull();
     }
+
+    @Test
+    void theDiscardsOfAnExchangeAreSummedOverTheNodes() {
+        DiscardReport merged = DiscardReport.merge(
+                List.of(
+                        new DiscardReport(
+                                List.of(discards("exchange", 3, false), discards("queue", 99, true)), List.of()),
+                        new DiscardReport(List.of(discards("exchange", 4, true)), List.of()),
+                        new DiscardReport(List.of(), List.of("old"))),
+                1);
+
+        assertThat(merged).isEqualTo(new DiscardReport(List.of(discards("exchange", 7, true)), List.of("old")));
+    }
+
+    private static DiscardSummary discards(String type, long count, boolean isSustained) {
+        return new DiscardSummary("/", type, "orders", "unroutable", count, 9, 1, isSustained, null, null);
+    }
 }

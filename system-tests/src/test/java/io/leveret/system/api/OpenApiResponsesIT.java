@@ -24,6 +24,7 @@ import io.leveret.model.api.PermissionOperations;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.api.Query;
 import io.leveret.model.api.QueueOperations;
+import io.leveret.model.api.SilenceOperations;
 import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.api.UserOperations;
 import io.leveret.model.api.VhostOperations;
@@ -235,6 +236,11 @@ class OpenApiResponsesIT {
                 QueueOperations.SHRINK);
         call(at(MessageOperations.MOVE).withBody("{'action':'move','destination':'invoices','rate':1}"));
         call(MessageOperations.CANCEL_MOVE, QueueOperations.PAUSE);
+        for (String kind : List.of("growing", "unroutable")) {
+            call(SilenceOperations.set("shop", "orders", kind));
+            call(SilenceOperations.clear("shop", "orders", kind));
+            call(SilenceOperations.set("shop", "orders", kind));
+        }
         call(MessageOperations.MOVE.at("shop", "failed"));
         call(QueueOperations.MOVE_LEADER.at("shop", "failed"));
         call(ClusterOperations.ENABLE_FEATURE.at("delayed_retry"));

@@ -56,6 +56,7 @@ class UpgradeIT {
             "local_shovels",
             "message_age",
             "message_deduplication",
+            "diagnosis_silences",
             "queue_pause",
             "queue_usage",
             "quorum_members",
@@ -261,6 +262,10 @@ class UpgradeIT {
         }
         if (newFlags.contains("queue_pause")) {
             assertThat(cluster.ctl(1, "pause_queue", QUORUM).err()).contains("queue_pause is disabled");
+        }
+        if (newFlags.contains("diagnosis_silences")) {
+            assertThat(cluster.ctl(1, "set_silence", QUORUM, "growing").err())
+                    .contains("diagnosis_silences is disabled");
         }
         expectTransactionAtOldLeader();
         expectTools(former, 1);

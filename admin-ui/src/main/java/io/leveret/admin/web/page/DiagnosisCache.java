@@ -24,7 +24,8 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class DiagnosisCache implements ClusterCache {
-    private static final int MAX_QUEUES = 10;
+    public static final int MAX_QUEUES = 10;
+
     private static final long FRESH_MILLIS = 4_000;
     private static final long RETENTION_MILLIS = 60_000;
 

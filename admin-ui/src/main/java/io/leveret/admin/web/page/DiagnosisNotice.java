@@ -17,6 +17,10 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
         return diagnosis.isCritical() ? "lost" : "risk";
     }
 
+    public boolean isDown() {
+        return DiagnosisKind.of(diagnosis.kind()) == DiagnosisKind.DOWN;
+    }
+
     public boolean needsRetries() {
         return DiagnosisKind.of(diagnosis.kind()) == DiagnosisKind.REDELIVERY_LOOP;
     }
@@ -32,6 +36,12 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
             case STUCK_CONSUMER -> "Check the client. Closing its connection requeues the messages that it holds.";
             case NO_CONSUMER -> "Start a consumer, or delete the queue if it is no longer needed.";
             case GROWING -> "Address the named cause, add consumers, or publish less.";
+            case DEAD_LETTERS_BLOCKED ->
+                "Repair the target. The dead letters stay in this queue until it accepts them.";
+            case PAUSED -> "Resume its deliveries, or pause it again with an end time.";
+            case DOWN -> "Start the node that has its messages.";
+            case DISCARDING -> "These messages are lost. Check the consumers, and the named setting.";
+            case UNROUTABLE -> "Add the missing binding, or correct the publisher’s routing key.";
         };
     }
 }

@@ -2,7 +2,10 @@ package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.view.DiscardReport;
+import io.leveret.model.view.DiscardSummary;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.Verdict;
 import java.util.ArrayList;
@@ -17,11 +20,18 @@ public record HealthSummary(Pill pill, String link) {
      * @param verdicts the number of queues per safety rating
      */
     static HealthSummary of(ClusterState cluster, Map<Verdict, Long> verdicts, DiagnosisList diagnoses) {
-        long diagnosed = diagnoses.total();
+        // The safety summary already counts the queues that are down.
+        long diagnosed = diagnoses.total() - diagnoses.counts().getOrDefault(DiagnosisKind.DOWN.word(), 0L);
         Pill safety = Verdicts.summary(cluster, verdicts);
         List<String> findings = new ArrayList<>();
         if (diagnosed > 0) {
             findings.add(Formats.count(diagnosed, "queue") + (diagnosed == 1 ? " needs" : " need") + " attention");
+        }
+        DiscardReport discards = diagnoses.discards();
+        boolean isDropping =
+                discards != null && discards.items().stream().anyMatch(DiscardSummary::isDiagnosedExchange);
+        if (isDropping) {
+            findings.add("unroutable messages");
         }
         if (!DiagnosisCache.describeGap(diagnoses, cluster).isEmpty()) {
             findings.add("diagnoses incomplete");
@@ -41,8 +51,7 @@ public record HealthSummary(Pill pill, String link) {
         }
         int total = cluster.nodes().size();
         findings.add(0, total == 1 ? "1 node" : (total - cluster.down().size()) + " of " + total + " nodes");
-        return new HealthSummary(
-                Pill.of(kind, String.join(" · ", findings)),
-                diagnosed > 0 && !kind.equals("bad") ? "/#diagnoses" : "/#safety");
+        String panel = diagnosed > 0 ? "/#diagnoses" : isDropping ? "/#discarded" : "/#safety";
+        return new HealthSummary(Pill.of(kind, String.join(" · ", findings)), kind.equals("bad") ? "/#safety" : panel);
     }
 }

@@ -26,6 +26,11 @@ public final class Paths {
         return objectPath("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
     }
 
+    /** Returns the URL of the form that silences a kind of diagnosis. */
+    public static String silence(String vhost, String name, String kind) {
+        return "/silences?in=" + encode(vhost) + "&name=" + encode(name) + "&kind=" + encode(kind);
+    }
+
     public static String vhost(String name) {
         return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }

@@ -10,11 +10,13 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.DiagnosisQuery;
+import io.leveret.model.view.DiagnosisKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The command that lists the queues whose flow of messages has a problem. */
@@ -47,6 +49,14 @@ public final class DiagnosisVerbs {
             listing.add(row);
         }
         listing.printStream();
+        for (JsonNode item : list.path("discards").path("items")) {
+            if (item.path("type").asString("").equals("exchange")
+                    && item.path("sustained").asBoolean(false)) {
+                call.warn("Exchange '" + item.path("name").asString("") + "' in vhost '"
+                        + item.path("vhost").asString("") + "' keeps dropping unroutable messages: "
+                        + item.path("messages").asLong(0) + " so far");
+            }
+        }
         if (list.path("total").asLong(0) > list.path("queues").size()) {
             call.warn("Only the worst of " + list.path("total").asLong(0) + " queues are listed");
         }
@@ -76,6 +86,10 @@ public final class DiagnosisVerbs {
         return switch (column) {
             case "diagnosis" -> queue.path("diagnosis").path("text");
             case "kind", "severity", "seconds" -> queue.path("diagnosis").path(column);
+            case "messages" ->
+                value(queue, "kind").asString("").equals(DiagnosisKind.DOWN.word())
+                        ? MissingNode.getInstance()
+                        : queue.path(column);
             default -> queue.path(column);
         };
     }

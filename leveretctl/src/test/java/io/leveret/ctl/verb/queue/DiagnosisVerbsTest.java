@@ -48,4 +48,26 @@ class DiagnosisVerbsTest extends CtlTest {
                         .out())
                 .isEqualTo("mailer\t2\t61\n");
     }
+
+    @Test
+    void silencesAreListedWithReadableTimes() {
+        assertThat(run("list_silences").err()).contains("Upgrade all nodes");
+        answers.put("GET /silences", """
+                200 [{"name":"a","kind":"paused","until":60000},{"name":"b","kind":"growing"}]""");
+
+        assertThat(run("list_silences", "-s", "name", "until").out()).isEqualTo("a\t1970-01-01T00:01:00Z\nb\t\n");
+        assertThat(run("clear_silence", "c", "paused").err()).contains("no silence of paused for 'c'");
+    }
+
+    @Test
+    void aQueueThatIsDownHasNoLengthAndADroppingExchangeIsNamed() {
+        answers.put("POST /queue-list/diagnoses", """
+                200 {"total":1,"queues":[{"name":"q","messages":0,"diagnosis":{"kind":"down"}}],
+                "discards":{"items":[{"type":"exchange","name":"x","vhost":"/","messages":9,"sustained":true}]}}""");
+
+        Run listed = run("list_diagnoses", "-s", "name", "messages", "kind");
+
+        assertThat(listed.out()).isEqualTo("q\t\tdown\n");
+        assertThat(listed.err()).contains("Exchange 'x' in vhost '/' keeps dropping");
+    }
 }

@@ -216,6 +216,15 @@ public final class PermissionChecker {
         check(Permission.CONFIGURE, queue);
     }
 
+    /** Checks that the user may silence the queue's diagnoses, and end its silences. */
+    public void checkSilence(QueueName queue) {
+        check(Permission.CONFIGURE, queue);
+    }
+
+    public void checkSilence(ExchangeName exchange) {
+        check(Permission.CONFIGURE, exchange);
+    }
+
     public void checkDeleteExchange(ExchangeName exchange) {
         check(Permission.CONFIGURE, exchange);
     }

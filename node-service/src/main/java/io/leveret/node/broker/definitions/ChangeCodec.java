@@ -59,6 +59,7 @@ public final class ChangeCodec {
         registerTopologyChanges();
         registerPauseChanges();
         registerConditionalChanges();
+        registerDiagnosisChanges();
     }
 
     private ChangeCodec() {}
@@ -356,6 +357,24 @@ public final class ChangeCodec {
                 },
                 in -> new ResumeQueue(
                         new QueueName(readVhostName(in), in.getText()), in.getFlag() ? QueuePause.read(in) : null));
+    }
+
+    private static void registerDiagnosisChanges() {
+        register(
+                53,
+                DefinitionChange.PutSilence.class,
+                (out, change) -> change.silence().write(out),
+                in -> new DefinitionChange.PutSilence(Silence.read(in)));
+        register(
+                54,
+                DefinitionChange.DeleteSilence.class,
+                (out, change) -> change.key().write(out),
+                in -> new DefinitionChange.DeleteSilence(Silence.Key.read(in)));
+        register(
+                55,
+                DefinitionChange.RecordConsumers.class,
+                (out, change) -> DefinitionCodec.writeHistories(out, change.histories()),
+                in -> new DefinitionChange.RecordConsumers(DefinitionCodec.readHistories(in)));
     }
 
     private static DefinitionChange readReplicated(RecordReader in) {

@@ -13,8 +13,10 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -376,6 +378,30 @@ public sealed interface DefinitionChange {
             return expected == null || expected.equals(edit.pause(queue))
                     ? TopologyRules.setPause(edit, queue, null)
                     : Outcome.UNCHANGED;
+        }
+    }
+
+    /** Sets or replaces a silence. */
+    record PutSilence(Silence silence) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return DiagnosisRules.putSilence(edit, silence);
+        }
+    }
+
+    /** Ends a silence. Idempotent. */
+    record DeleteSilence(Silence.Key key) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return DiagnosisRules.deleteSilence(edit, key);
+        }
+    }
+
+    /** Raises the consumer histories of those of the queues that exist. */
+    record RecordConsumers(SortedMap<QueueName, ConsumerHistory> histories) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return DiagnosisRules.recordConsumers(edit, histories);
         }
     }
 

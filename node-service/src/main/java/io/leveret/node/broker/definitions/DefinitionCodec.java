@@ -18,9 +18,12 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes individual definitions as their fields, in declaration order. Used for both log entries and snapshots. */
@@ -214,5 +217,21 @@ final class DefinitionCodec {
                 new Destination(in.getEnum(Kind.values()), in.getText()),
                 in.getText(),
                 FieldValueCodec.readTable(in));
+    }
+
+    static void writeHistories(RecordWriter out, SortedMap<QueueName, ConsumerHistory> histories) {
+        out.putList(histories.entrySet(), (writer, entry) -> {
+            writer.putText(entry.getKey().vhost().value());
+            writer.putText(entry.getKey().value());
+            writer.putByte(entry.getValue().ordinal());
+        });
+    }
+
+    static SortedMap<QueueName, ConsumerHistory> readHistories(RecordReader in) {
+        SortedMap<QueueName, ConsumerHistory> histories = new TreeMap<>();
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            histories.put(QueueName.of(in.getText(), in.getText()), in.getEnum(ConsumerHistory.values()));
+        }
+        return histories;
     }
 }

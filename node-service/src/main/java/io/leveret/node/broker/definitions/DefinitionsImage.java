@@ -16,7 +16,9 @@ import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +60,8 @@ public final class DefinitionsImage {
     final TreePMap<QueueName, QueueOwner> owners;
     final TreePMap<QueueName, QuorumGroup> quorumGroups;
     final TreePMap<VhostName, TreePMap<String, QueuePause>> pauses;
+    final TreePMap<VhostName, TreePMap<Silence.Key, Silence>> silences;
+    final TreePMap<QueueName, ConsumerHistory> consumerHistories;
     final TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource;
     final TreePMap<Target, TreePSet<BindingDefinition>> byDestination;
 
@@ -78,6 +82,8 @@ public final class DefinitionsImage {
         this.owners = edit.owners;
         this.quorumGroups = edit.quorumGroups;
         this.pauses = edit.pauses;
+        this.silences = edit.silences;
+        this.consumerHistories = edit.consumerHistories;
         this.bySource = edit.bySource;
         this.byDestination = edit.byDestination;
     }
@@ -271,6 +277,21 @@ public final class DefinitionsImage {
         return Stream.concat(pauses().keySet().stream(), other.pauses().keySet().stream())
                 .filter(name -> (pause(name) == null) != (other.pause(name) == null))
                 .toList();
+    }
+
+    /** Returns the silences of a vhost, including expired ones. */
+    public SortedMap<Silence.Key, Silence> silences(VhostName vhost) {
+        return inVhost(silences, vhost);
+    }
+
+    public boolean isSilenced(VhostName vhost, String name, DiagnosisKind kind, long nowMillis) {
+        Silence silence = silences.containsKey(vhost) ? silences(vhost).get(Silence.Key.of(vhost, name, kind)) : null;
+        return silence != null && silence.isActive(nowMillis);
+    }
+
+    /** Returns what the queue's leaders have recorded about its consumers. */
+    public ConsumerHistory consumerHistory(QueueName name) {
+        return consumerHistories.getOrDefault(name, ConsumerHistory.NONE);
     }
 
     /** Returns the bindings whose source is this exchange, excluding the implicit ones of the default exchange. */

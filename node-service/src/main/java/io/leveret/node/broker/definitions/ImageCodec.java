@@ -26,6 +26,9 @@ public final class ImageCodec {
     /** Version 2 followed by the pauses of queues. Written only if there are any. */
     private static final int VERSION_WITH_PAUSES = 3;
 
+    /** Version 3 followed by the silences and the consumer histories. Written only if there are any. */
+    private static final int VERSION_WITH_SILENCES = 4;
+
     private ImageCodec() {}
 
     public static void write(RecordWriter out, DefinitionsImage image) {
@@ -70,9 +73,16 @@ public final class ImageCodec {
                 entry.getValue().write(writer);
             });
         }
+        if (version >= VERSION_WITH_SILENCES) {
+            writeByVhost(out, image.silences, (writer, silence) -> silence.write(writer));
+            DefinitionCodec.writeHistories(out, image.consumerHistories);
+        }
     }
 
     private static int lowestVersionFor(DefinitionsImage image) {
+        if (!image.silences.isEmpty() || !image.consumerHistories.isEmpty()) {
+            return VERSION_WITH_SILENCES;
+        }
         if (!image.pauses.isEmpty()) {
             return VERSION_WITH_PAUSES;
         }
@@ -91,7 +101,7 @@ public final class ImageCodec {
 
     private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
         int version = in.getByte();
-        if (version < VERSION || version > VERSION_WITH_PAUSES) {
+        if (version < VERSION || version > VERSION_WITH_SILENCES) {
             throw CodecException.unknown("definitions of version", version);
         }
         try {
@@ -102,6 +112,10 @@ public final class ImageCodec {
             }
             for (int remaining = version < VERSION_WITH_PAUSES ? 0 : in.getCount(); remaining > 0; remaining--) {
                 edit.setPause(QueueName.of(in.getText(), in.getText()), QueuePause.read(in));
+            }
+            if (version >= VERSION_WITH_SILENCES) {
+                readEach(in, Silence::read, silence -> DiagnosisRules.putSilence(edit, silence));
+                DiagnosisRules.recordConsumers(edit, DefinitionCodec.readHistories(in));
             }
             return edit.image();
         } catch (IllegalArgumentException e) {

@@ -18,6 +18,7 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,6 +53,8 @@ final class ImageEdit {
     TreePMap<QueueName, QueueOwner> owners = TreePMap.empty();
     TreePMap<QueueName, QuorumGroup> quorumGroups = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueuePause>> pauses = TreePMap.empty();
+    TreePMap<VhostName, TreePMap<Silence.Key, Silence>> silences = TreePMap.empty();
+    TreePMap<QueueName, ConsumerHistory> consumerHistories = TreePMap.empty();
     TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource = TreePMap.empty();
     TreePMap<Target, TreePSet<BindingDefinition>> byDestination = TreePMap.empty();
 
@@ -92,6 +95,8 @@ final class ImageEdit {
         owners = base.owners;
         quorumGroups = base.quorumGroups;
         pauses = base.pauses;
+        silences = base.silences;
+        consumerHistories = base.consumerHistories;
         bySource = base.bySource;
         byDestination = base.byDestination;
     }
@@ -216,6 +221,7 @@ final class ImageEdit {
         }
         exchanges = minus(exchanges, name.vhost(), name.value());
         exchangesDeleted.add(exchange);
+        dropSilences(name.vhost(), true, name.value());
         bindingsFrom(name).forEach(this::dropBinding);
         bindingsTo(Target.of(name)).forEach(this::dropBinding);
         if (DelayQueue.isNeededBy(exchange) && !internal.featureFlags().contains(ATOMIC_DELETION_FLAG)) {
@@ -252,12 +258,23 @@ final class ImageEdit {
         internalQueues = minus(internalQueues, name.vhost(), name.value());
         owners = owners.minus(name);
         quorumGroups = quorumGroups.minus(name);
+        consumerHistories = consumerHistories.minus(name);
+        dropSilences(name.vhost(), false, name.value());
         if (pause(name) != null) {
             setPause(name, null);
         }
         queuesDeleted.add(queue);
         bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);
         return true;
+    }
+
+    private void dropSilences(VhostName vhost, boolean isExchange, String name) {
+        TreePMap<Silence.Key, Silence> all = inVhost(silences, vhost);
+        Silence.Key key = all.ceilingKey(new Silence.Key(vhost, isExchange, name, ""));
+        while (key != null && key.isExchange() == isExchange && key.name().equals(name)) {
+            silences = minus(silences, vhost, key);
+            key = all.higherKey(key);
+        }
     }
 
     @Nullable

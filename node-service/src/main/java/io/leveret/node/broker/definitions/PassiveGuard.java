@@ -49,6 +49,7 @@ public final class PassiveGuard {
                 image -> image.queues,
                 image -> image.internalQueues,
                 image -> image.pauses,
+                image -> image.silences,
                 image -> image.internal.vhostSettings());
         // Compare by identity, since unchanged maps are shared between versions of the definitions.
         return getters.stream()

@@ -1,6 +1,9 @@
 package io.leveret.node.broker.diagnosis;
 
-/** Formats the numbers in a diagnosis. Avoids {@link String#format}, because 50,000 queues may have one. */
+import io.leveret.model.view.DiscardCause;
+import java.util.Locale;
+
+/** Formats the numbers and clauses of a diagnosis. Avoids {@link String#format}, because 50,000 queues may have one. */
 final class DiagnosisFormat {
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
@@ -32,6 +35,29 @@ final class DiagnosisFormat {
             return Math.round(perSecond * MINUTE) + "/min";
         }
         return Math.max(1, Math.round(perSecond * HOUR)) + "/h";
+    }
+
+    static String obstacle(DeadLetterBlockage blockage) {
+        String exchange =
+                "".equals(blockage.exchange()) ? "the default exchange" : "exchange '" + blockage.exchange() + "'";
+        return switch (blockage.kind()) {
+            case NO_ROUTE ->
+                blockage.exchange() == null
+                        ? "the queue no longer has a dead-letter exchange"
+                        : "they reach no queue through " + exchange;
+            case CYCLE -> exchange + " routes them in a cycle";
+            case TARGET_FULL -> "queue '" + blockage.queue() + "' is full";
+            case TARGET_UNAVAILABLE -> "queue '" + blockage.queue() + "' is unavailable";
+        };
+    }
+
+    static String discards(RecentDiscards discards) {
+        DiscardCause cause = discards.cause();
+        String reason = discards.target() == null
+                ? discards.reason().label().toLowerCase(Locale.ROOT)
+                : "queue '" + discards.target() + "' is full";
+        return "discarded " + count(discards.count(), "message") + " in " + duration(discards.windowMillis()) + ": "
+                + reason + (cause == null ? "" : " (" + cause.describe() + ")");
     }
 
     private static String number(long number) {

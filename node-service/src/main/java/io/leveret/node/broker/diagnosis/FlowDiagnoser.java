@@ -2,6 +2,7 @@ package io.leveret.node.broker.diagnosis;
 
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.diagnosis.FlowSnapshot.Backlog;
 import io.leveret.node.broker.diagnosis.FlowSnapshot.Client;
 import io.leveret.node.broker.diagnosis.FlowSnapshot.Growth;
@@ -14,14 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one model behind every diagnosis in the UI, the HTTP API, the CLI and the metrics. The rules are listed in
- * docs/operating/troubleshooting.md. Deterministic.
+ * docs/reference/diagnoses.md. Deterministic.
  */
 public final class FlowDiagnoser {
     /** The periods allowed for what is often slow on purpose: long jobs, scheduled tasks, or polling. */
     private static final int SLOW_PERIODS = 5;
-
-    /** A queue that has had consumers for this many periods is a work queue, even if it also receives dead letters. */
-    private static final int WORK_QUEUE_PERIODS = 15;
 
     /** Limits the allowance for slow acks, so that one very long job does not hide the next hang. */
     private static final int MAX_HELD_PERIODS = 60;
@@ -29,6 +27,7 @@ public final class FlowDiagnoser {
     private static final int MIN_LOOP_REQUEUES = 5;
 
     private final FlowSnapshot flow;
+    private final QueueContext context;
     private final Backlog backlog;
     private final long period;
     private final List<Client> consumers;
@@ -36,8 +35,9 @@ public final class FlowDiagnoser {
     /** Whether the queue is a dead-letter, retry or delay queue that needs no consumer. */
     private final boolean isParked;
 
-    private FlowDiagnoser(FlowSnapshot flow, boolean receivesDeadLetters) {
+    private FlowDiagnoser(FlowSnapshot flow, QueueContext context) {
         this.flow = flow;
+        this.context = context;
         this.backlog = flow.backlog();
         this.period = flow.periodMillis();
         this.consumers = flow.clients().isEmpty()
@@ -45,16 +45,18 @@ public final class FlowDiagnoser {
                 : flow.clients().stream()
                         .filter(client -> client.role() != Role.NO_CONSUMER)
                         .toList();
+        ConsumerHistory observed = flow.presence().history();
         this.isParked = consumers.isEmpty()
-                && (receivesDeadLetters || backlog.isExpiring())
-                && flow.presence().longestConsumedMillis() < WORK_QUEUE_PERIODS * period;
+                && switch (observed.exceeds(context.history()) ? observed : context.history()) {
+                    case NONE -> context.receivesDeadLetters() || backlog.isExpiring();
+                    case BRIEF -> context.receivesDeadLetters() && !backlog.isExpiring();
+                    case SUSTAINED -> false;
+                };
     }
 
-    /** Returns the queue's most specific problem, or null if it has none or has not been observed for long enough. */
-    public static @Nullable Diagnosis diagnose(FlowSnapshot flow, boolean receivesDeadLetters) {
-        return isObserved(flow) && flow.backlog().length() > 0
-                ? new FlowDiagnoser(flow, receivesDeadLetters).findProblem()
-                : null;
+    /** Returns the queue's most specific problem that has lasted long enough and is not silenced, or null. */
+    public static @Nullable Diagnosis diagnose(FlowSnapshot flow, QueueContext context) {
+        return flow.periodMillis() > 0 ? new FlowDiagnoser(flow, context).findProblemOrDiscards() : null;
     }
 
     /** Whether the client has held messages for much longer than it usually needs. */
@@ -70,9 +72,61 @@ public final class FlowDiagnoser {
         return flow.periodMillis() > 0 && flow.observedMillis() >= flow.periodMillis();
     }
 
+    /** Whether accepted messages have been discarded for a whole period, and still are. */
+    public static boolean isSustained(RecentDiscards discards, long periodMillis) {
+        return discards.reason().category() == MessageOutcome.Category.DISCARDED
+                && discards.runMillis() >= periodMillis
+                && discards.idleMillis() <= periodMillis;
+    }
+
+    /** Another problem is usually the cause of the discards, so it keeps its kind, and its text mentions them. */
+    private @Nullable Diagnosis findProblemOrDiscards() {
+        Diagnosis problem = backlog.length() > 0 ? findProblem() : null;
+        for (RecentDiscards discards : flow.discards()) {
+            if (discards.concernsQueue() && isSustained(discards, period) && isReported(DiagnosisKind.DISCARDING)) {
+                String text = DiagnosisFormat.discards(discards);
+                return problem == null
+                        ? warning(DiagnosisKind.DISCARDING, discards.runMillis(), text)
+                        : new Diagnosis(
+                                problem.kind(), problem.severity(), problem.text() + "; " + text, problem.seconds());
+            }
+        }
+        return problem;
+    }
+
+    private boolean isReported(DiagnosisKind kind) {
+        return !context.silenced().test(kind);
+    }
+
     private @Nullable Diagnosis findProblem() {
+        long paused = context.pausedMillis();
+        if (paused >= period && backlog.ready() > 0 && isReported(DiagnosisKind.PAUSED)) {
+            return warning(
+                    DiagnosisKind.PAUSED,
+                    paused,
+                    "paused for " + DiagnosisFormat.duration(paused) + ", without an end time");
+        }
+        Diagnosis ofConsumers = isObserved(flow) ? findConsumerProblem() : null;
+        if (ofConsumers != null) {
+            return ofConsumers;
+        }
+        DeadLetterBlockage blockage = flow.blockage();
+        if (blockage != null && blockage.millis() >= period && isReported(DiagnosisKind.DEAD_LETTERS_BLOCKED)) {
+            return warning(
+                    DiagnosisKind.DEAD_LETTERS_BLOCKED,
+                    blockage.millis(),
+                    DiagnosisFormat.count(backlog.deadLettering(), "dead letter") + " cannot leave: "
+                            + DiagnosisFormat.obstacle(blockage));
+        }
+        return isObserved(flow) ? findGrowth() : null;
+    }
+
+    private @Nullable Diagnosis findConsumerProblem() {
         Loop loop = flow.loop();
-        if (loop != null && loop.requeues() >= MIN_LOOP_REQUEUES && loop.millis() >= period) {
+        if (loop != null
+                && loop.requeues() >= MIN_LOOP_REQUEUES
+                && loop.millis() >= period
+                && isReported(DiagnosisKind.REDELIVERY_LOOP)) {
             return diagnosis(
                     DiagnosisKind.REDELIVERY_LOOP,
                     loop.millis(),
@@ -80,16 +134,24 @@ public final class FlowDiagnoser {
                             + " in " + DiagnosisFormat.duration(loop.millis()) + ", last by " + loop.lastClient());
         }
         Diagnosis stuck = flow.clients().isEmpty() ? null : findStuckClient();
-        if (stuck != null) {
+        if (stuck != null && isReported(DiagnosisKind.STUCK_CONSUMER)) {
             return stuck;
         }
-        if (lacksConsumer()) {
+        if (lacksConsumer() && isReported(DiagnosisKind.NO_CONSUMER)) {
             long millis = flow.presence().absentMillis();
             return diagnosis(DiagnosisKind.NO_CONSUMER, millis, "no consumer for " + duration(millis));
         }
+        return null;
+    }
+
+    private @Nullable Diagnosis findGrowth() {
         Growth growth = flow.growth();
         // A retry or delay queue fills up until its first messages expire.
         if (growth == null || (isParked && backlog.isExpiring() && !isMostlyDeadLetters())) {
+            return null;
+        }
+        // A batch queue, which is expected to have no consumer, fills up between its runs.
+        if (!isReported(DiagnosisKind.GROWING) || (consumers.isEmpty() && !isReported(DiagnosisKind.NO_CONSUMER))) {
             return null;
         }
         return diagnosis(
@@ -187,5 +249,9 @@ public final class FlowDiagnoser {
                 && consumers.stream().anyMatch(consumer -> consumer.lastAckMillis() != null);
         boolean isCritical = backlog.stalledMillis() >= period && !isParked && !mayBeScheduled;
         return new Diagnosis(kind.word(), isCritical ? Diagnosis.CRITICAL : Diagnosis.WARNING, text, millis / 1_000);
+    }
+
+    private static Diagnosis warning(DiagnosisKind kind, long millis, String text) {
+        return new Diagnosis(kind.word(), Diagnosis.WARNING, text, millis / 1_000);
     }
 }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param clients the consumers, and other clients that hold messages
  * @param loop the message that is being requeued, or null
  * @param growth null unless the backlog is growing
+ * @param blockage null unless dead letters wait for a target
+ * @param discards one per reason, the most frequent first
  */
 public record FlowSnapshot(
         long periodMillis,
@@ -21,7 +23,9 @@ public record FlowSnapshot(
         ConsumerPresence presence,
         List<Client> clients,
         @Nullable Loop loop,
-        @Nullable Growth growth) {
+        @Nullable Growth growth,
+        @Nullable DeadLetterBlockage blockage,
+        List<RecentDiscards> discards) {
 
     /**
      * The messages in the queue. Those that wait for a retry are not part of the backlog.
@@ -55,9 +59,9 @@ public record FlowSnapshot(
      *
      * @param absentMillis the time since it last had a consumer, or a client took a message
      * @param isPolled whether it was last served by basic.get or an on-demand consumer, which come and go
-     * @param longestConsumedMillis the longest time for which it had consumers without interruption
+     * @param history what this leader has seen of its consumers
      */
-    public record ConsumerPresence(long absentMillis, boolean isPolled, long longestConsumedMillis) {}
+    public record ConsumerPresence(long absentMillis, boolean isPolled, ConsumerHistory history) {}
 
     /**
      * A consumer, or a channel that holds messages of a cancelled consumer or from basic.get.

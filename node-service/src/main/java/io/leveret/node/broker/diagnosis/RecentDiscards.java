@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * diagnosis period. All durations are in milliseconds.
  *
  * @param count the number of discards in the last {@code windowMillis}
- * @param windowMillis a few periods at most, and no more than the time since the run began
+ * @param windowMillis the time since the first discard that followed an hour without any
  * @param runMillis the time from the run's first discard to its latest; near 0 for a single burst
  * @param idleMillis the time since the latest discard
  * @param cause the setting behind the latest sampled discard, or null if it is unknown
@@ -22,4 +22,9 @@ public record RecentDiscards(
         long runMillis,
         long idleMillis,
         @Nullable DiscardCause cause,
-        @Nullable String target) {}
+        @Nullable String target) {
+    /** False for the unroutable messages of a delay queue, which are reported for its exchange. */
+    public boolean concernsQueue() {
+        return reason != MessageOutcome.UNROUTABLE;
+    }
+}

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 public final class DiscardMeter {
     private static final long SAMPLE_INTERVAL_MILLIS = 1_000;
 
+    /** Long enough for an operator to find a single burst after a message is missed. */
+    private static final long RETENTION_MILLIS = 3_600_000;
+
     private final MessageOutcome reason;
     private long runStart;
     private long lastAt;
-    private long previousStart;
-    private long previousCount;
-    private long currentStart;
-    private long currentCount;
+    private long firstAt;
+    private long count;
     private long sampleStart;
     private int sampleCount;
     private @Nullable DiscardCause cause;
@@ -33,13 +34,12 @@ public final class DiscardMeter {
     public boolean mark(long now, long periodMillis) {
         if (isIdle(now, periodMillis)) {
             runStart = now;
-            currentStart = now;
-            currentCount = 0;
-            rotate(now);
-        } else if (now - currentStart >= periodMillis) {
-            rotate(now);
         }
-        currentCount++;
+        if (hasLapsed(now, periodMillis)) {
+            firstAt = now;
+            count = 0;
+        }
+        count++;
         lastAt = now;
         if (sampleCount == 0 || now - sampleStart >= SAMPLE_INTERVAL_MILLIS) {
             sampleStart = now;
@@ -49,14 +49,11 @@ public final class DiscardMeter {
     }
 
     private boolean isIdle(long now, long periodMillis) {
-        return currentCount == 0 || now - lastAt > periodMillis;
+        return count == 0 || now - lastAt > periodMillis;
     }
 
-    private void rotate(long now) {
-        previousStart = currentStart;
-        previousCount = currentCount;
-        currentStart = now;
-        currentCount = 0;
+    private boolean hasLapsed(long now, long periodMillis) {
+        return isIdle(now, Math.max(periodMillis, RETENTION_MILLIS));
     }
 
     public void onSampled(DiscardView sample) {
@@ -72,17 +69,10 @@ public final class DiscardMeter {
         return cause;
     }
 
-    /** Returns null if the last period had no discard. */
+    /** Returns null if neither the last hour nor the last period had a discard. */
     public @Nullable RecentDiscards recent(long now, long periodMillis) {
-        return isIdle(now, periodMillis)
+        return hasLapsed(now, periodMillis)
                 ? null
-                : new RecentDiscards(
-                        reason,
-                        previousCount + currentCount,
-                        now - previousStart,
-                        lastAt - runStart,
-                        now - lastAt,
-                        cause,
-                        target);
+                : new RecentDiscards(reason, count, now - firstAt, lastAt - runStart, now - lastAt, cause, target);
     }
 }

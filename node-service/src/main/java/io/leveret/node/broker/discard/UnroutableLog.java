@@ -102,7 +102,7 @@ public final class UnroutableLog implements DefinitionsListener {
         return entry == null ? List.of() : samples.get(entry);
     }
 
-    /** Returns the exchanges that have dropped a message within the default diagnosis period. */
+    /** Returns the exchanges that have dropped a message within the last hour. */
     public Map<ExchangeName, RecentDiscards> recent() {
         Map<ExchangeName, RecentDiscards> result = new HashMap<>();
         entries.forEach((exchange, entry) -> {

@@ -89,6 +89,9 @@ public enum Feature {
     BINARY_ROUTING_KEYS("Accept messages whose routing key is not UTF-8"),
     /** An older node applies only the top policy, and so would drop the mirrors that a queue inherits. */
     POLICY_INHERITANCE("Let a policy add its keys to those of other policies"),
+    /** An older node cannot decode silences and consumer histories. */
+    DIAGNOSIS_SILENCES("Silence diagnoses, and remember which queues have had consumers"),
+
     /** An older node cannot store a pause, and would continue to deliver. */
     QUEUE_PAUSE("Pause and resume the deliveries of a queue"),
     /** An older node cannot decode the state of a queue that has pending dead letters but no reservation. */

@@ -50,7 +50,7 @@ public interface LocalLeaders {
     /** Returns the newest messages, oldest first, without consuming them. Fails if this node is not the leader. */
     CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue);
 
-    /** Returns the input for a diagnosis of each of the queues that this node leads, unless it is empty. */
+    /** Returns the input for a diagnosis of each queue that this node leads, if it has messages or discards. */
     CompletionStage<Map<QueueName, FlowSnapshot>> flows(Collection<QueuePlacement> queues);
 
     /** Reads the queue's ledger on its event loop. Fails unless this node is its leader in the given epoch. */

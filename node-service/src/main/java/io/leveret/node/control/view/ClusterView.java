@@ -30,6 +30,7 @@ import io.leveret.node.metrics.LinkReport;
 import io.leveret.node.metrics.LocalStatistics;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueDiagnoses;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.metrics.QueueReport;
 import io.leveret.node.metrics.QueueReportCache;
@@ -157,10 +158,19 @@ public final class ClusterView {
         return collectAll(sources.listeners.openListeners(), "/node/listeners", ListenerView.class);
     }
 
-    /** Returns the diagnosed queues that this node leads. */
-    public List<DiagnosedQueue> localDiagnoses() {
+    /** Diagnoses the queues that this node leads. */
+    public QueueDiagnoses.Findings localDiagnoses() {
         Collection<QueuePlacement> queues = store.cluster().placements().values();
-        return sources.statistics.diagnoses().list(queues.size(), () -> Await.result(sources.leaders.flows(queues)));
+        QueueDiagnoses.Findings findings =
+                sources.statistics.diagnoses().list(queues.size(), () -> Await.result(sources.leaders.flows(queues)));
+        List<DiagnosedQueue> diagnosed = new ArrayList<>(findings.queues());
+        for (QueueFault fault : sources.leaders.faults()) {
+            QueuePlacement queue = store.cluster().placement(QueueName.of(fault.vhost(), fault.name()));
+            if (fault.isDown() && queue != null && queue.isLedBy(store.localNode())) {
+                diagnosed.add(QueueDiagnoses.down(queue.queue(), fault.reason()));
+            }
+        }
+        return new QueueDiagnoses.Findings(diagnosed, findings.discards());
     }
 
     CompletionStage<Map<NodeName, MirrorProgress>> localMirrorProgress(QueueName queue) {

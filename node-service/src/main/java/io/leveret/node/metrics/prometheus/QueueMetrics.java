@@ -8,6 +8,7 @@ import io.leveret.node.cluster.replication.context.LeaderTotals;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Writes the metrics of the queues that this node leads, so that only one node reports each queue. Thread-safe. */
 record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
@@ -70,7 +71,11 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
     }
 
     private static void writeDiagnoses(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
-        out.labelled(List.of(DiagnosisKind.values()), kind -> Labels.of("kind", kind.word()))
+        out.labelled(
+                        Stream.of(DiagnosisKind.values())
+                                .filter(DiagnosisKind::isFoundByLeader)
+                                .toList(),
+                        kind -> Labels.of("kind", kind.word()))
                 .gauge(
                         "leveret_queues_diagnosed",
                         "Queues that this node leads whose flow of messages has a problem",

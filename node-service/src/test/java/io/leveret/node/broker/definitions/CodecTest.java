@@ -21,6 +21,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -35,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +64,12 @@ class CodecTest {
             new DefinitionChange.PauseQueue(Q, new QueuePause(1, 2)),
             new DefinitionChange.ResumeQueue(Q, new QueuePause(1, 3)),
             new DefinitionChange.ResumeQueue(Q, null));
+
+    private static final Silence SILENCE = new Silence(new Silence.Key(V, false, "q", "k"), 1, 2, "n");
+    private static final List<DefinitionChange> DIAGNOSIS_CHANGES = List.of(
+            new DefinitionChange.PutSilence(SILENCE),
+            new DefinitionChange.RecordConsumers(new TreeMap<>(Map.of(Q, ConsumerHistory.SUSTAINED))),
+            new DefinitionChange.DeleteSilence(SILENCE.key()));
 
     private static final DefinitionChange POLICY_BATCH = new DefinitionChange.ReplacePolicies(List.of(
             new PolicyReplacement(true, null, new PolicyDefinition(V, "p", "", ApplyTo.ALL, 1, Map.of())),
@@ -119,7 +127,7 @@ class CodecTest {
     @Test
     void everyKindOfChangeIsDecodedAsItWasEncoded() {
         List<Class<?>> kinds = new ArrayList<>();
-        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_CHANGES)
+        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_CHANGES, DIAGNOSIS_CHANGES)
                 .flatMap(List::stream)
                 .toList()) {
             byte[] bytes = encoded(change);
@@ -135,6 +143,27 @@ class CodecTest {
         kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
         kinds.add(DefinitionChange.Replicated.class); // see EpochRangesTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void silencesAndConsumerHistoriesHaveStableEncodingsAndEndWithTheirQueue() {
+        String silence = "0176000171016b00000000000000010000000000000002016e";
+        assertThat(DIAGNOSIS_CHANGES)
+                .map(change -> HexFormat.of().formatHex(encoded(change)))
+                .containsExactly("35" + silence, "37010176017102", "360176000171016b");
+        DefinitionsImage image = DefinitionsImage.EMPTY;
+        for (DefinitionChange change : Stream.concat(
+                        changes().stream().limit(13), DIAGNOSIS_CHANGES.stream().limit(2))
+                .toList()) {
+            image = change.applyTo(image).image();
+        }
+
+        assertThat(HexFormat.of().formatHex(encoded(image))).startsWith("04").endsWith("01" + silence + "010176017102");
+        DefinitionsImage decoded = ImageCodec.read(new RecordReader(encoded(image)));
+        assertThat(decoded.silences(V).values()).containsExactly(SILENCE);
+        assertThat(decoded.consumerHistory(Q)).isEqualTo(ConsumerHistory.SUSTAINED);
+        assertThat(encoded(new DefinitionChange.DeleteQueue(Q).applyTo(decoded).image()))
+                .startsWith(1);
     }
 
     @Test

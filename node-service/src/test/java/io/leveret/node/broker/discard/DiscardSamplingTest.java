@@ -51,10 +51,13 @@ class DiscardSamplingTest {
             meter.mark(now, 1_000);
         }
         assertThat(meter.recent(5_000, 1_000))
-                .isEqualTo(new RecentDiscards(MessageOutcome.MAXLEN, 20, 2_000, 4_900, 100, null, null));
-        assertThat(meter.recent(6_000, 1_000)).isNull();
+                .isEqualTo(new RecentDiscards(MessageOutcome.MAXLEN, 50, 5_000, 4_900, 100, null, null));
         meter.mark(6_000, 1_000);
-        assertThat(meter.recent(6_000, 1_000))
+        assertThat(meter.recent(9_000, 1_000))
+                .isEqualTo(new RecentDiscards(MessageOutcome.MAXLEN, 51, 9_000, 0, 3_000, null, null));
+        assertThat(meter.recent(3_607_000, 1_000)).isNull();
+        meter.mark(3_607_000, 1_000);
+        assertThat(meter.recent(3_607_000, 1_000))
                 .isEqualTo(new RecentDiscards(MessageOutcome.MAXLEN, 1, 0, 0, 0, null, null));
     }
 }

@@ -37,6 +37,9 @@ class BrokenQueueApiTest {
                     .contains("\"state\":\"running\"")
                     .contains("\"reason\":\"one_node\"")
                     .containsOnlyOnce("reason");
+            assertThat(node.ask("POST", "/queue-list/diagnoses", "{\"limit\":9}")
+                            .body())
+                    .contains("\"counts\":{\"down\":1}", "broken by the test");
         }
     }
 }

@@ -14,6 +14,9 @@ import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.view.DiscardSummary;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +40,8 @@ class FlowDiagnosisTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         node = new ControlFixture(directory);
+        node.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.DIAGNOSIS_SILENCES.flag()));
         expect(201, setPeriod("1000"));
         connection = connect("mailer\n<6>");
         channel = connection.createChannel();
@@ -225,5 +230,114 @@ class FlowDiagnosisTest {
     void aPeriodInSecondsIsRefused() {
         expect(400, "1000 to 86400000 milliseconds", setPeriod("60"));
         expect(400, setPeriod("\"1000\""));
+    }
+
+    @Test
+    void aSilenceHidesADiagnosisUntilItIsClearedOrExpires() throws Exception {
+        String path = "/queues/%2F/batch/silences/no_consumer";
+        fill("batch", 10, Map.of());
+        awaitDiagnosis("batch", DiagnosisKind.NO_CONSUMER);
+
+        expect(201, node.ask("PUT", path, "{\"note\":\"nightly\"}"));
+        assertThat(diagnoses()).doesNotContainKey("batch");
+        assertThat(get("/queues/%2F/batch").has("diagnosis")).isFalse();
+        assertThat(node.get("/silences").body()).contains("batch", "nightly");
+        expect(204, node.ask("DELETE", path, ""));
+        assertThat(diagnoses()).containsKey("batch");
+        expect(404, node.ask("DELETE", path, ""));
+
+        expect(201, node.ask("PUT", path, "{\"seconds\":1}"));
+        awaitDiagnosis("batch", DiagnosisKind.NO_CONSUMER);
+        assertThat(node.get("/silences/%2F").body()).doesNotContain("batch");
+    }
+
+    @Test
+    void invalidSilencesAreRefused() throws Exception {
+        String path = "/queues/%2F/loud/silences/";
+        expect(404, node.ask("PUT", path + "growing", ""));
+        fill("loud", 0, Map.of());
+        for (String kind : List.of("down", "unroutable", "typo")) {
+            expect(400, "no_consumer, growing", node.ask("PUT", path + kind, ""));
+        }
+        expect(400, "length of a silence", node.ask("PUT", path + "growing", "{\"seconds\":0}"));
+        expect(400, "200 characters", node.ask("PUT", path + "growing", "{\"note\":\"" + "n".repeat(201) + "\"}"));
+    }
+
+    @Test
+    void onlyAPauseWithoutAnEndIsDiagnosed() throws Exception {
+        fill("forgotten", 50, Map.of());
+        expect(204, node.ask("PUT", "/queues/%2F/forgotten/pause", ""));
+        assertThat(awaitDiagnosis("forgotten", DiagnosisKind.PAUSED).text()).endsWith("without an end time");
+
+        expect(204, node.ask("PUT", "/queues/%2F/forgotten/pause", "{\"seconds\":3600}"));
+        assertThat(diagnoses()).doesNotContainKey("forgotten");
+    }
+
+    @Test
+    void blockedDeadLettersNameTheirTarget() throws Exception {
+        fill(
+                "blocked",
+                1,
+                Map.of(
+                        "x-message-ttl",
+                        0,
+                        "x-dead-letter-exchange",
+                        "exit",
+                        "x-dead-letter-strategy",
+                        "at-least-once"));
+
+        channel.exchangeDeclare("exit", "fanout");
+        awaitBlockage("they reach no queue through exchange 'exit'");
+        fill("narrow", 1, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        channel.queueBind("narrow", "exit", "");
+        awaitBlockage("queue 'narrow' is full");
+
+        channel.queuePurge("narrow");
+        await().until(() -> !diagnoses().containsKey("blocked"));
+    }
+
+    private static void awaitBlockage(String cause) {
+        await().untilAsserted(() -> assertThat(awaitDiagnosis("blocked", DiagnosisKind.DEAD_LETTERS_BLOCKED)
+                        .text())
+                .isEqualTo("1 dead letter cannot leave: " + cause));
+    }
+
+    @Test
+    void anEmptyQueueThatKeepsDiscardingNamesTheSetting() {
+        await().untilAsserted(() -> {
+            fill("leaky", 4, Map.of("x-max-length", 0));
+            assertThat(diagnoses())
+                    .hasEntrySatisfying(
+                            "leaky",
+                            found -> assertThat(found.text())
+                                    .startsWith("discarded ")
+                                    .endsWith("over the length limit (argument x-max-length = 0)"));
+        });
+
+        await().until(() -> !diagnoses().containsKey("leaky"));
+        assertThat(list("{\"limit\":100}").discards().items())
+                .map(DiscardSummary::name)
+                .contains("leaky");
+        assertThat(list("{\"limit\":100,\"vhosts\":[\"other\"]}").discards().items())
+                .isEmpty();
+        expect(201, node.ask("PUT", "/queues/%2F/leaky/silences/discarding", ""));
+        assertThat(list("{\"limit\":100}").discards().items())
+                .map(DiscardSummary::name)
+                .doesNotContain("leaky");
+    }
+
+    @Test
+    void theDefaultExchangeReportsUnroutableMessagesUntilItIsSilenced() throws Exception {
+        channel.basicPublish("", "misspelt", null, new byte[1]);
+        channel.waitForConfirmsOrDie(60_000);
+        assertThat(list("{\"limit\":100}").discards().items())
+                .filteredOn(DiscardSummary::isExchange)
+                .map(DiscardSummary::name)
+                .containsExactly("");
+        assertThat(list("{\"limit\":100,\"vhosts\":[\"other\"]}").discards().items())
+                .isEmpty();
+
+        expect(201, node.ask("PUT", "/exchanges/%2F/amq.default/silences/unroutable", ""));
+        assertThat(list("{\"limit\":100}").discards().items()).noneMatch(DiscardSummary::isExchange);
     }
 }

@@ -1,8 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.diagnosis.BacklogTrend;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.diagnosis.FlowSnapshot.Role;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscription.Settlement;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * queue with a lasting backlog has a {@link BacklogTrend}. Owned by the queue's executor.
  */
 final class FlowObserver {
+    /** A queue that has had consumers for this many periods is a work queue, even if it also receives dead letters. */
+    private static final int WORK_QUEUE_PERIODS = 15;
+
     private final NodeClock clock;
     private final LiveMessages live;
     private final ConsumerRegistry consumers;
@@ -48,6 +53,7 @@ final class FlowObserver {
     private long consumedSince;
     private long longestConsumedMillis;
     private boolean isPolled;
+    private boolean hasConsumerAcked;
 
     /** Whether the last consumer to subscribe only does so while it needs messages, as a federation link does. */
     private boolean isOnDemand;
@@ -179,6 +185,7 @@ final class FlowObserver {
         long newCompleted = counters.acked + counters.deliveredNoAck + counters.getsNoAck;
         if (newCompleted != completed) {
             completed = newCompleted;
+            hasConsumerAcked |= hasConsumers || hadConsumers;
             completedAt = now;
             servedAt = now;
         }
@@ -210,7 +217,18 @@ final class FlowObserver {
         published = counters.published;
     }
 
-    FlowSnapshot snapshot(long pendingDeadLetters) {
+    /** Returns the history as of the last {@link #update}. */
+    ConsumerHistory consumerHistory() {
+        long period = periodMillis > 0 ? periodMillis : QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS;
+        if (longestConsumedMillis >= WORK_QUEUE_PERIODS * period) {
+            return ConsumerHistory.SUSTAINED;
+        }
+        return hasDeadLetterExchange && (hasConsumerAcked || longestConsumedMillis >= period)
+                ? ConsumerHistory.BRIEF
+                : ConsumerHistory.NONE;
+    }
+
+    FlowSnapshot snapshot(PendingDeadLetters deadLetters, List<RecentDiscards> discards) {
         long now = update();
         Requeues loop = currentRequeues(now);
         return new FlowSnapshot(
@@ -221,14 +239,16 @@ final class FlowObserver {
                         live.readyCount(),
                         live.count() - live.readyCount() - live.retryingCount(),
                         live.retryingCount(),
-                        pendingDeadLetters,
+                        deadLetters.count(),
                         now - backlogSince,
                         Math.min(now - backlogSince, now - completedAt),
                         isExpiring()),
-                new FlowSnapshot.ConsumerPresence(now - servedAt, isPolled, longestConsumedMillis),
+                new FlowSnapshot.ConsumerPresence(now - servedAt, isPolled, consumerHistory()),
                 clients(now),
                 loop == null ? null : new FlowSnapshot.Loop(loop.count, loop.lastAt - loop.firstAt, name(loop.lastBy)),
-                trend == null ? null : trend.growth());
+                trend == null ? null : trend.growth(),
+                deadLetters.blockage(),
+                discards);
     }
 
     private boolean isExpiring() {

@@ -151,7 +151,7 @@ public final class MessageLedger {
         return settings.diagnosisPeriodMillis();
     }
 
-    /** Returns the reasons for discards and declined publishes in the last diagnosis period, most frequent first. */
+    /** Returns the reasons for discards and declined publishes in the last hour, most frequent first. */
     List<RecentDiscards> recentDiscards() {
         return meters.isEmpty()
                 ? List.of()

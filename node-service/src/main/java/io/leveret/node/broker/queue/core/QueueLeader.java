@@ -1,7 +1,9 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -465,13 +467,21 @@ public final class QueueLeader {
     }
 
     private QueueStatistics.Observation observation() {
-        return new QueueStatistics.Observation(components.flow.snapshot(deadLetters.count()), takenOverAtMillis);
+        return new QueueStatistics.Observation(
+                components.flow.snapshot(deadLetters, components.ledger.recentDiscards()), takenOverAtMillis);
     }
 
-    /** Returns the input for a diagnosis, or null if the queue is empty. Cheaper than {@link #statistics}. */
+    /** Returns the input for a diagnosis, or null if the queue has neither messages nor recent discards. */
     public @Nullable FlowSnapshot flow() {
         executor.assertInExecutor();
-        return live.count() == 0 ? null : components.flow.snapshot(deadLetters.count());
+        List<RecentDiscards> discards = components.ledger.recentDiscards();
+        return live.count() == 0 && discards.isEmpty() ? null : components.flow.snapshot(deadLetters, discards);
+    }
+
+    public ConsumerHistory consumerHistory() {
+        executor.assertInExecutor();
+        components.flow.update();
+        return components.flow.consumerHistory();
     }
 
     /** Lets no message leave until {@link #startServing}, because another node may have become the leader. */

@@ -3,15 +3,22 @@ package io.leveret.node.broker.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.view.Diagnosis;
+import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.diagnosis.FlowDiagnoser;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
+import io.leveret.node.broker.diagnosis.QueueContext;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
@@ -24,7 +31,9 @@ class FlowObserverTest {
             Map.of("x-message-ttl", 3_600_000, "x-dead-letter-exchange", "work");
 
     private final LeaderFixture queue = new LeaderFixture();
+    private final Set<DiagnosisKind> silenced = EnumSet.noneOf(DiagnosisKind.class);
     private boolean receivesDeadLetters;
+    private ConsumerHistory recorded = ConsumerHistory.NONE;
 
     /** A client that settles its deliveries in order. */
     private final class Worker {
@@ -90,7 +99,10 @@ class FlowObserverTest {
     private Diagnosis diagnosis() {
         AtomicReference<FlowSnapshot> flow = new AtomicReference<>();
         queue.inside(() -> flow.set(queue.leader.flow()));
-        return flow.get() == null ? null : FlowDiagnoser.diagnose(flow.get(), receivesDeadLetters);
+        return flow.get() == null
+                ? null
+                : FlowDiagnoser.diagnose(
+                        flow.get(), new QueueContext(receivesDeadLetters, recorded, 0, silenced::contains));
     }
 
     private String text() {
@@ -278,6 +290,43 @@ class FlowObserverTest {
         assertThat(text()).isEqualTo("no consumer for 1 minute");
     }
 
+    @Test
+    void aQueueWithATtlNeedsConsumersOnceOneHasAcked() {
+        queue.configure(RETRY_QUEUE);
+        publish(2);
+        Worker worker = consumer(1);
+        worker.ack(1);
+        worker.close();
+        pass(60);
+        assertThat(text()).isEqualTo("no consumer for 1 minute");
+
+        queue.failOver(QueueSettings.of(RETRY_QUEUE, Map.of()));
+        neverDiagnosed(60, second -> {});
+        assertThat(text()).isNull();
+        recorded = ConsumerHistory.BRIEF;
+        assertThat(text()).isEqualTo("no consumer for at least 1 minute");
+    }
+
+    @Test
+    void drainingADeadLetterQueueDoesNotMakeItAWorkQueue() {
+        receivesDeadLetters = true;
+        queue.configure(Map.of("x-dead-letter-exchange", "dlx"));
+        publish(200);
+        Worker operator = consumer(1);
+        eachSecond(120, second -> operator.ack(1));
+        operator.close();
+        neverDiagnosed(600, second -> {});
+    }
+
+    @Test
+    void aSilencedBatchQueueMayFillButItsConsumerMustNotHang() {
+        silenced.add(DiagnosisKind.NO_CONSUMER);
+        neverDiagnosed(600, second -> publish(5));
+        consumer(10);
+        pass(60);
+        assertThat(diagnosis().kind()).isEqualTo("stuck_consumer");
+    }
+
     // Stuck consumers
 
     @Test
@@ -436,6 +485,42 @@ class FlowObserverTest {
         neverDiagnosed(300, second -> {});
     }
 
+    // Discards
+
+    @Test
+    void onlySustainedDiscardsAreDiagnosed() {
+        queue.configure(Map.of("x-max-length", 10));
+        Worker worker = consumer(1);
+        publish(500);
+        neverDiagnosed(3_700, second -> worker.ack(1));
+
+        grow(65, worker);
+        assertThat(diagnosis().kind()).isEqualTo("discarding");
+        assertThat(text()).isEqualTo("discarded 575 messages in 1 minute: over the length limit");
+
+        eachSecond(61, second -> worker.ack(1));
+        assertThat(text()).isNull();
+    }
+
+    @Test
+    void discardsNeitherHideTheirCauseNorAreHiddenByItsSilence() {
+        queue.configure(Map.of("x-max-length", 10));
+        eachSecond(90, second -> publish(1));
+        assertThat(text()).startsWith("no consumer for 1 minute; discarded 80 messages");
+
+        silenced.add(DiagnosisKind.NO_CONSUMER);
+        assertThat(diagnosis().kind()).isEqualTo("discarding");
+        silenced.add(DiagnosisKind.DISCARDING);
+        assertThat(text()).isNull();
+    }
+
+    @Test
+    void refusedPublishesAreNotDiagnosedAsDiscards() {
+        assertThat(FlowDiagnoser.isSustained(
+                        new RecentDiscards(MessageOutcome.REFUSED, 99, 9_000, 9_000, 0, null, null), 1_000))
+                .isFalse();
+    }
+
     // What is not known
 
     @Test
@@ -452,7 +537,7 @@ class FlowObserverTest {
     }
 
     @Test
-    void aQueueOnHoldHasNoDiagnosis() {
+    void aQueueInATimedPauseHasNoDiagnosis() {
         queue.inside(() -> queue.leader.setPaused(true));
         neverDiagnosed(600, second -> publish(5));
         queue.inside(() -> queue.leader.setPaused(false));

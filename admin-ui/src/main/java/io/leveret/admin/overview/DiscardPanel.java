@@ -1,0 +1,70 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.DiscardReport;
+import io.leveret.model.view.DiscardSummary;
+import io.leveret.model.view.MessageOutcome;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The list of the queues and exchanges that have recently discarded messages.
+ *
+ * @param isFull whether the list has reached its limit, so that there may be more
+ * @param gap says that some nodes cannot report discards; empty if all can
+ */
+public record DiscardPanel(List<Row> rows, boolean isFull, String gap) {
+    /** The discards of one object for one reason. */
+    public record Row(DiscardSummary item) {
+        public String name() {
+            return item.name().isEmpty() ? Formats.DEFAULT_EXCHANGE : item.name();
+        }
+
+        public String link() {
+            return item.isExchange() ? Paths.exchange(item.vhost(), name()) : Paths.queue(item.vhost(), name());
+        }
+
+        public String reason() {
+            return MessageOutcome.labelOf(item.reason()) + (item.target() == null ? "" : ": " + item.target());
+        }
+
+        public String setting() {
+            DiscardCause cause = item.cause();
+            return cause == null ? Formats.UNKNOWN : cause.describe();
+        }
+
+        public String messages() {
+            return Formats.number(item.messages());
+        }
+
+        public String latest() {
+            return item.isSustained()
+                    ? "ongoing for " + Formats.duration(Duration.ofSeconds(item.seconds()))
+                    : Formats.duration(Duration.ofSeconds(item.idleSeconds())) + " ago";
+        }
+
+        public String silenceLink() {
+            return Paths.silence(
+                    item.vhost(),
+                    name(),
+                    (item.isExchange() ? DiagnosisKind.UNROUTABLE : DiagnosisKind.DISCARDING).word());
+        }
+    }
+
+    static DiscardPanel of(DiagnosisList list, int limit) {
+        DiscardReport report = list.discards();
+        List<Row> rows = report == null
+                ? List.of()
+                : report.items().stream().map(Row::new).toList();
+        boolean isOutdated =
+                report == null ? list.isComplete() : !report.outdatedNodes().isEmpty();
+        return new DiscardPanel(
+                rows,
+                rows.size() >= limit,
+                isOutdated ? "Discards may be missing until all nodes run release 1.3.0 or later." : "");
+    }
+}
