@@ -189,10 +189,7 @@ final class ControlApi {
         new QuorumMemberResource(resources, planner).addTo(routes);
         new ResetResource(resources, statistics).addTo(routes);
         new VhostResource(resources, initializer, randomness).addTo(routes);
-        new AuthenticationResource(resources, authenticator).addTo(routes);
-        new UserResource(resources, randomness).addTo(routes);
-        new PermissionResource(resources).addTo(routes);
-        new LoginResource(resources, authenticator).addTo(routes);
+        addAccessRoutes(routes, resources);
         new PolicyResource(resources).addTo(routes);
         new ParameterResource(resources, shovels, standby, running(broker -> broker.permissions)).addTo(routes);
         new ShovelResource(resources, shovels, bridges).addTo(routes);
@@ -203,6 +200,13 @@ final class ControlApi {
         new DefinitionsResource(resources, version, localDefinitions, queues, this::timeline).addTo(routes);
         new MigrationResource(resources, clock, bridges, authenticator, localDefinitions).addTo(routes);
         return routes;
+    }
+
+    private void addAccessRoutes(Routes routes, ResourceContext resources) {
+        new AuthenticationResource(resources, authenticator).addTo(routes);
+        new UserResource(resources, randomness).addTo(routes);
+        new PermissionResource(resources).addTo(routes);
+        new LoginResource(resources, authenticator).addTo(routes);
     }
 
     private @Nullable Timeline timeline() {
