@@ -83,6 +83,10 @@ final class Operator implements AutoCloseable {
         browser.get(admin + path);
     }
 
+    void reloads() {
+        browser.navigate().refresh();
+    }
+
     /** Clicks the first link, button or heading with this text. */
     void clicks(String text) {
         await().until(() -> {
