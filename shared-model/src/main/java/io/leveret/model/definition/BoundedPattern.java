@@ -99,6 +99,11 @@ public final class BoundedPattern {
         }
     }
 
+    /** Returns text that every matching name contains. May be empty. */
+    public String requiredText() {
+        return literal;
+    }
+
     /** Returns whether {@link #search} can return empty for some input. */
     public boolean mayBeUndecided() {
         return fallback().search("").isEmpty();

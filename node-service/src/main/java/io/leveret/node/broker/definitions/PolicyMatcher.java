@@ -130,8 +130,10 @@ public final class PolicyMatcher {
             return List.of();
         }
         List<PolicyDefinition> matching = new ArrayList<>();
+        long bigrams = bigramMask(queue.name().value());
         for (Compiled compiled : policies) {
-            if (compiled.queueTypes.contains(type)
+            if (compiled.mayMatch(bigrams)
+                    && compiled.queueTypes.contains(type)
                     && matches(compiled, queue.name().value())) {
                 matching.add(compiled.policy);
             }
@@ -155,9 +157,13 @@ public final class PolicyMatcher {
 
     /** Returns the matching policies from the top, down to the first that does not inherit. */
     private List<PolicyDefinition> stackOf(List<Compiled> sorted, String name, Predicate<Compiled> filter) {
+        if (sorted.isEmpty()) {
+            return List.of();
+        }
         List<PolicyDefinition> stack = new ArrayList<>();
+        long bigrams = bigramMask(name);
         for (Compiled compiled : sorted) {
-            if (filter.test(compiled) && matches(compiled, name)) {
+            if (compiled.mayMatch(bigrams) && filter.test(compiled) && matches(compiled, name)) {
                 stack.add(compiled.policy);
                 if (!PolicyInheritance.inherits(compiled.policy.definition())) {
                     break;
@@ -199,9 +205,11 @@ public final class PolicyMatcher {
         List<Compiled> sorted = new ArrayList<>(existing);
         for (PolicyDefinition policy : added) {
             try {
+                BoundedPattern pattern = PolicyDiagnostics.compilePattern(policy);
                 Compiled compiled = new Compiled(
                         policy,
-                        PolicyDiagnostics.compilePattern(policy),
+                        pattern,
+                        bigramMask(pattern.requiredText()),
                         Arrays.stream(QueueType.values())
                                 .filter(type -> type.accepts(policy))
                                 .collect(Collectors.toUnmodifiableSet()),
@@ -222,6 +230,23 @@ public final class PolicyMatcher {
         return Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns a Bloom filter of the text's pairs of adjacent characters, which rules out most policies cheaply. */
+    private static long bigramMask(String text) {
+        long mask = 0;
+        for (int i = 1; i < text.length(); i++) {
+            mask |= 1L << (11 * text.charAt(i - 1) + text.charAt(i));
+        }
+        return mask;
+    }
+
     private record Compiled(
-            PolicyDefinition policy, BoundedPattern pattern, Set<QueueType> queueTypes, AtomicBoolean hasWarned) {}
+            PolicyDefinition policy,
+            BoundedPattern pattern,
+            long requiredBigrams,
+            Set<QueueType> queueTypes,
+            AtomicBoolean hasWarned) {
+        boolean mayMatch(long bigrams) {
+            return (requiredBigrams & ~bigrams) == 0;
+        }
+    }
 }

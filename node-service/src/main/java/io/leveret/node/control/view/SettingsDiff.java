@@ -13,6 +13,7 @@ import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,9 @@ public final class SettingsDiff {
     private final VhostName vhost;
     private final String plannedExchange;
     private final Map<ChangeGroup, List<String>> namesByGroup = new LinkedHashMap<>();
-    private final Map<List<KeyChange>, Integer> countsByRiskyKeys = new HashMap<>();
+
+    /** Compares by identity, because queues with equal inputs share a list, which is expensive to hash. */
+    private final IdentityHashMap<List<KeyChange>, Integer> countsByRiskyKeys = new IdentityHashMap<>();
 
     /** Everything that determines a queue's settings. Queues with equal inputs are compared only once. */
     private record Inputs(QueueType type, Map<String, Object> arguments, EffectivePolicy policy) {
