@@ -9,9 +9,12 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.api.ParameterOperations;
+import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.definition.IneffectiveSettings;
+import io.leveret.model.definition.ParameterDefinition;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for the runtime parameters of vhosts and of the cluster. */
 public final class ParameterVerbs {
@@ -55,15 +58,28 @@ public final class ParameterVerbs {
         call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
                 + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
         var request = ParameterOperations.SET.at(call.arg(0), call.vhost(), call.arg(1));
+        Response preview = isOperatorPolicy(call) && PolicyVerbs.parseJson(call.arg(2)) instanceof ObjectNode policy
+                ? PolicyVerbs.previewSave(call, PolicyOperations.OPERATOR, call.arg(1), policy)
+                : null;
         call.request(request.withBody(valueBody(call.arg(2)))).bodyOrThrow(CtlException.noVhost(call.vhost()));
+        PolicyVerbs.warnAboutEffects(call, preview, call.arg(1));
         IneffectiveSettings.checkComponent(call.arg(0)).ifPresent(call::warn);
     }
 
     private static void clear(Invocation call) {
         call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
+        Response preview = isOperatorPolicy(call)
+                ? PolicyVerbs.requestPreview(
+                        call, PolicyOperations.OPERATOR.previewDeletion.at(call.vhost(), call.arg(1)))
+                : null;
         call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1)))
                 .bodyOrThrow("Parameter does not exist");
+        PolicyVerbs.warnAboutEffects(call, preview, call.arg(1));
+    }
+
+    private static boolean isOperatorPolicy(Invocation call) {
+        return call.arg(0).equals(ParameterDefinition.OPERATOR_POLICY);
     }
 
     private static void setGlobal(Invocation call) {

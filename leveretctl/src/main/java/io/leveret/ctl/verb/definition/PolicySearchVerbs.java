@@ -148,7 +148,11 @@ public final class PolicySearchVerbs {
                                 "the pattern of " + policy.path("name"),
                                 policy.path("pattern").asString(""))
                         .test(name))
-                .sorted(PolicyVerbs.BY_PRIORITY.reversed())
+                .sorted(PolicyVerbs.BY_PRIORITY
+                        .thenComparing(policy -> policy.path("definition")
+                                .path(PolicyKey.INHERIT.key())
+                                .asBoolean(false))
+                        .reversed())
                 .toList();
         if (call.isJson()) {
             call.print(call.okResult()

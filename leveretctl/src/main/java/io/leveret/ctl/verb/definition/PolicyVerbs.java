@@ -102,8 +102,7 @@ public final class PolicyVerbs {
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        ObjectNode policy = body.deepCopy().put("vhost", call.vhost()).put("name", call.arg(0));
-        Response preview = requestPreview(call, kind.preview.at().withBody(policy));
+        Response preview = previewSave(call, kind, call.arg(0), body);
         Response response = call.has("dry-run")
                 ? Objects.requireNonNull(preview)
                 : call.request(kind.save.at(call.vhost(), call.arg(0)).withBody(body));
@@ -117,8 +116,13 @@ public final class PolicyVerbs {
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
     }
 
+    static @Nullable Response previewSave(Invocation call, PolicyOperations kind, String name, ObjectNode body) {
+        ObjectNode policy = body.deepCopy().put("vhost", call.vhost()).put("name", name);
+        return requestPreview(call, kind.preview.at().withBody(policy));
+    }
+
     /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */
-    private static @Nullable Response requestPreview(Invocation call, Call<?> request) {
+    static @Nullable Response requestPreview(Invocation call, Call<?> request) {
         try {
             Response preview = call.request(request);
             if (preview.status() >= 500 && !call.has("dry-run")) {
@@ -153,8 +157,14 @@ public final class PolicyVerbs {
         if (call.has("dry-run")) {
             call.printInfo("Dry run: nothing was changed.");
             call.printResult(PolicyPreviewFormatter.format(result), result);
-        } else if (preview != null) {
-            PolicyPreviewFormatter.warnings(preview.body(), call.arg(0)).forEach(call::warn);
+        } else {
+            warnAboutEffects(call, preview, call.arg(0));
+        }
+    }
+
+    static void warnAboutEffects(Invocation call, @Nullable Response preview, String name) {
+        if (preview != null) {
+            PolicyPreviewFormatter.warnings(preview.body(), name).forEach(call::warn);
         }
     }
 

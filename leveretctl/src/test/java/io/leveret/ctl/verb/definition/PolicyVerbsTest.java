@@ -139,6 +139,30 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void previewsOperatorPolicyChangedAsParameter() {
+        String preview = """
+                200 {"changes":[{"effect":"lost","risky":true,"keys":[],"sentence":"1 queue loses ha-mode"}]}""";
+        answers.put("PUT /parameters/operator_policy/%2F/p", "204");
+        answers.put("DELETE /parameters/operator_policy/%2F/p", "204");
+        answers.put("POST /operator-policies/preview", preview);
+        answers.put("GET /operator-policies/%2F/p/deletion", preview);
+
+        Run expected = new Run(0, "", "Warning: 1 queue loses ha-mode.\n");
+        assertThat(run("set_parameter", "-q", "operator_policy", "p", "{}")).isEqualTo(expected);
+        assertThat(run("clear_parameter", "-q", "operator_policy", "p")).isEqualTo(expected);
+    }
+
+    @Test
+    void listsInheritingPolicyFirstAtEqualPriority() {
+        answers.put("GET /queues/%2F/q", "200 {\"type\":\"classic\"}");
+        answers.put("GET /policies/%2F", """
+                200 [{"vhost":"/","name":"base","pattern":"","apply-to":"all","priority":0,"definition":{}},
+                {"vhost":"/","name":"top","pattern":"","apply-to":"all","priority":0,"definition":{"inherit":true}}]""");
+
+        assertThat(run("list_policies_that_match", "q").out()).containsSubsequence("top", "base");
+    }
+
+    @Test
     void warnsOfALimitOnlyIfAnotherPolicyAddsIt() {
         answers.put("PUT /policies/%2F/ttl", "204");
         answers.put("PUT /policies/%2F/other", "204");
