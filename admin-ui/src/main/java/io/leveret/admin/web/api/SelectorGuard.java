@@ -60,18 +60,24 @@ public final class SelectorGuard {
         Operation<?> operation = ApiRequests.operation(request);
         List<String> declared = BodyConverter.fieldNames(operation);
         for (String selector : operation.selectors()) {
-            // A mere difference of case or separators, as in apply_to, is unambiguous.
+            // A mere difference of case or separators, as in IDs, is unambiguous.
             fields.keySet().stream()
                     .filter(name ->
                             declared.contains(selector) && !name.equals(selector) && FieldNames.isSame(name, selector))
+                    .filter(name -> !isResolvedByNode(name))
                     .toList()
                     .forEach(name -> fields.putIfAbsent(selector, fields.remove(name)));
         }
         fields.forEach((name, value) -> {
-            if (!declared.contains(name)) {
+            if (!declared.contains(name) && !isResolvedByNode(name)) {
                 check(request, "body", name, value);
             }
         });
+    }
+
+    /** The node resolves the spellings of a policy's scope, because definitions files have them too. */
+    private static boolean isResolvedByNode(String name) {
+        return FieldNames.resembles(name, "apply-to");
     }
 
     private static void check(HttpServletRequest request, String place, String name, @Nullable Object value) {

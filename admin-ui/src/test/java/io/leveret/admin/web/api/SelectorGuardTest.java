@@ -108,10 +108,12 @@ class SelectorGuardTest extends AdminTest {
     }
 
     @Test
-    void honoursSelectorWithOtherSeparators() throws Exception {
+    void forwardsMisspeltApplyToForNodeToResolve() throws Exception {
         send("PUT policies/v/p", "{'pattern':'','definition':{},'apply_to':'quorum_queues'}");
 
-        assertThat(NODE.changes().get(0).body()).contains("\"apply-to\":\"quorum_queues\"");
+        assertThat(NODE.changes().get(0).body())
+                .contains("\"apply_to\":\"quorum_queues\"")
+                .doesNotContain("apply-to");
     }
 
     private HttpResponse<String> send(String request, String body) throws Exception {

@@ -32,6 +32,19 @@ class PolicyFrameTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"queues,alternate-exchange", "exchanges,dead-letter-exchange", "quorum_queues,ha-mode"})
+    void ignoresMisspeltApplyToThatWouldDisableKey(String scope, String key) {
+        String definition = ",\"definition\":{\"" + key + "\":\"all\"}";
+
+        assertThat(policy(definition + ",\"apply_to\":\"" + scope + "\"").applyTo())
+                .isEqualTo(ApplyTo.ALL);
+        assertThat(policy(definition + ",\"apply-to\":\"" + scope + "\"")
+                        .applyTo()
+                        .word())
+                .isEqualTo(scope);
+    }
+
+    @ParameterizedTest
     @CsvSource({"990,990", "-5,-5", "2.5,2", "-2.5,-2"})
     void everyNumberIsAValidPriority(String given, int taken) {
         assertThat(policy(",\"priority\":" + given).priority()).isEqualTo(taken);

@@ -188,7 +188,7 @@ public final class PolicyResource {
     }
 
     private static String applyTo(JsonNode body) {
-        // Ignoring apply_to in a definitions file would apply the policy to everything.
+        // Ignoring apply_to would apply the policy to everything.
         JsonNode value = body.path(body.propertyNames().stream()
                 .filter(name ->
                         !body.has("apply-to") && body.hasNonNull(name) && FieldNames.resembles(name, "apply-to"))
@@ -199,7 +199,21 @@ public final class PolicyResource {
         PolicyValidation.checkApplyTo(applyTo).ifPresent(error -> {
             throw validationError(error);
         });
-        return applyTo;
+        // RabbitMQ ignores the misspelling, so a policy with a key for other objects relies on applying to all.
+        ApplyTo scope = ApplyTo.of(applyTo).orElseThrow();
+        boolean excludesKey = body.path("definition").propertyNames().stream()
+                .map(PolicyKey::of)
+                .anyMatch(key -> key != null && isExcluded(key, scope));
+        return excludesKey && !body.has("apply-to") ? ApplyTo.ALL.word() : applyTo;
+    }
+
+    private static boolean isExcluded(PolicyKey key, ApplyTo scope) {
+        return switch (key.appliesTo()) {
+            case EXCHANGES -> !scope.coversExchanges();
+            case CLASSIC_QUEUES -> !scope.coversClassicQueues();
+            case QUEUES, QUORUM_QUEUES -> scope == ApplyTo.EXCHANGES;
+            case ALL, STREAMS -> false;
+        };
     }
 
     /** Parses the priority. Fractions are truncated, and numeric strings are rejected. */
