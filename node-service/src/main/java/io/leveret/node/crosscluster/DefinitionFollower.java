@@ -7,6 +7,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.definitions.PolicyReplacement;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.metadata.Feature;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
- * Other removals wait until all earlier messages have been replicated. Blocking, and not thread-safe.
+ * Other removals wait until all earlier messages have been replicated, except that all policies change together.
+ * Blocking, and not thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,6 +49,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private VhostDefinitions desired;
     private Set<String> activeQueues = Set.of();
     private Set<String> localQueues;
+
+    /** The queues that had a dead-letter exchange before a policy change. Their dead letters may not be copied yet. */
+    private Set<String> formerDeadLetterSources = Set.of();
 
     /** Pending removals of definitions that the active vhost no longer has. */
     private List<DefinitionChange> removals = List.of();
@@ -102,7 +107,8 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     public boolean isDeadLettering(String name) {
         QueueDefinition queue = localImage().queue(new QueueName(local.name(), name));
         return queue != null
-                && (queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
+                && (formerDeadLetterSources.contains(name)
+                        || queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
                         || policies.forQueue(localImage(), queue).stringValue(PolicyKey.DEAD_LETTER_EXCHANGE.key())
                                 != null);
     }
@@ -152,7 +158,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         additionRefusal = Stream.of(
                         local.applyDefinitions(userChanges(users)),
                         local.applyDefinitions(partitioned.getOrDefault(true, List.of())),
-                        local.applyDefinitions(additions(users)),
+                        applyChanges(additions(users)),
                         local.applyDefinitions(userDeletions(users)))
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -199,6 +205,41 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return additions;
     }
 
+    private Optional<String> applyChanges(List<DefinitionChange> changes) throws LinkException {
+        int first = (int)
+                changes.stream().takeWhile(change -> !isPolicyChange(change)).count();
+        if (first == changes.size()) {
+            return local.applyDefinitions(changes);
+        }
+        formerDeadLetterSources =
+                localQueues.stream().filter(this::isDeadLettering).collect(Collectors.toSet());
+        // A mixture of old and new policies could drop mirrors, or discard messages after a promotion.
+        var batch = new DefinitionChange.ReplacePolicies(
+                PolicyReplacement.between(localImage(), desired.image(), local.name()));
+        List<DefinitionChange> batched = new ArrayList<>(changes);
+        if (isSupported(batch)) {
+            batched.removeIf(DefinitionFollower::isPolicyChange);
+            batched.add(first, batch);
+        }
+        return local.applyDefinitions(batched);
+    }
+
+    private boolean isSupported(DefinitionChange.ReplacePolicies batch) {
+        FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
+        return flags.isEnabled(Feature.POLICY_BATCHES)
+                && !batch.isTooLarge()
+                && batch.steps().stream()
+                        .flatMap(step -> policyFeatures(step).stream())
+                        .allMatch(flags::isEnabled);
+    }
+
+    private static boolean isPolicyChange(DefinitionChange change) {
+        return change instanceof DefinitionChange.PutPolicy
+                || change instanceof DefinitionChange.DeletePolicy
+                || change instanceof DefinitionChange.PutOperatorPolicy
+                || change instanceof DefinitionChange.DeleteOperatorPolicy;
+    }
+
     private static List<Feature> policyFeatures(DefinitionChange change) {
         if (change instanceof DefinitionChange.PutOperatorPolicy put) {
             return Feature.requiredBy(put.policy());
@@ -235,7 +276,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                             "the active cluster no longer has their queue, and nothing shows that it was deleted on purpose");
                 }
             }
-            removalRefusal = local.applyDefinitions(due).orElse(null);
+            removalRefusal = applyChanges(due).orElse(null);
         } catch (LinkException e) {
             removalRefusal = e.getMessage();
         }

@@ -13,6 +13,8 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.server.ControlFixture;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import tools.jackson.databind.JsonNode;
@@ -132,6 +134,37 @@ class CopiedDefinitionsTest extends TwoClusters {
 
         second.define(FeatureFlags.changeToEnable(Feature.DELAYED_RETRY.flag()));
         await().atMost(SOON).until(() -> get(second, "/policies/$").size() == 1);
+    }
+
+    @Test
+    void replicatesPolicyChangesAtomicallyAndInheritsAfterPromotion() throws Exception {
+        for (ControlFixture node : List.of(first, second)) {
+            node.define(FeatureFlags.changeToEnable(Feature.POLICY_BATCHES.flag()));
+            node.define(FeatureFlags.changeToEnable(Feature.POLICY_INHERITANCE.flag()));
+        }
+        Channel active = channel(first);
+        declare(active, "q", Map.of());
+        declare(active, "failed", Map.of());
+        publish(active, "q", 0, 2);
+        String base = "{'pattern':'q','definition':{'dead-letter-exchange':'','dead-letter-routing-key':'failed'}}";
+        ok(first, "PUT", "/policies/$/old", base);
+        follow(second, first);
+        cutLink();
+        ok(first, "PUT", "/policies/$/new", base);
+        ok(first, "DELETE", "/policies/$/old", "");
+        ok(first, "PUT", "/policies/$/limit", "{'pattern':'q','definition':{'inherit':true,'max-length':2}}");
+        Set<Set<String>> observed = ConcurrentHashMap.newKeySet();
+        second.onDefinitionsChanged((delta, image) ->
+                observed.add(image.policies(new VhostName(vhost)).keySet()));
+
+        first.connections().resumeAccepting();
+        caughtUp(second);
+        promote(second);
+        publish(channel(second), "q", 2, 3);
+
+        assertThat(observed).isNotEmpty().isSubsetOf(List.of(Set.of("old"), Set.of("limit", "new")));
+        await().atMost(SOON).until(() -> length(second, "failed") == 1);
+        assertThat(takeAll(second, "q")).containsExactly(1, 2);
     }
 
     @Test

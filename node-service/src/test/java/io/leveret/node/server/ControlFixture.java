@@ -13,6 +13,7 @@ import io.leveret.model.control.ControlVersion;
 import io.leveret.node.LoggedErrors;
 import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsListener;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.BootstrapDefinitions;
@@ -204,6 +205,10 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     /** Makes a change for which there is no route. */
     public void define(DefinitionChange change) {
         store.submit(change).toCompletableFuture().join();
+    }
+
+    public void onDefinitionsChanged(DefinitionsListener listener) {
+        store.addListener(listener);
     }
 
     /** Checks the status of a reply. */

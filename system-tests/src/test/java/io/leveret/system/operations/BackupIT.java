@@ -134,6 +134,32 @@ class BackupIT {
         }
     }
 
+    @Test
+    void restoresInheritingPolicies() throws Exception {
+        String backup = directory.resolve("inheritance").toString();
+        ctl("enable_feature_flag", "policy_inheritance");
+        ctl("set_policy", "base", "^layered$", "{\"max-length\":1,\"overflow\":\"reject-publish\"}");
+        ctl("set_policy", "top", "^layered$", "{\"inherit\":true,\"max-length\":2}");
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.queueDeclare("layered", true, false, false, null);
+            channel.basicPublish("", "layered", null, new byte[1]);
+            channel.basicPublish("", "layered", null, new byte[2]);
+            channel.waitForConfirmsOrDie();
+            ctl("backup", backup, "--queue-pattern", "^layered$");
+            channel.queueDelete("layered");
+            ctl("clear_policy", "top");
+            ctl("clear_policy", "base");
+
+            ctl("restore", backup);
+
+            channel.basicPublish("", "layered", null, new byte[3]);
+            assertThat(channel.waitForConfirms()).isFalse();
+            assertThat(channel.queueDelete("layered").getMessageCount()).isEqualTo(2);
+        }
+    }
+
     /** Release 0.3.0 wrote it. The queue had one unacked message beside the two that its limit allows. */
     @Test
     void aBackupOfFormat1IsRestored() throws Exception {

@@ -14,6 +14,7 @@ import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.diagnosis.ConsumerHistory;
+import io.leveret.node.broker.message.RecordWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -143,6 +144,15 @@ public sealed interface DefinitionChange {
 
     /** Changes several policies atomically. Refused if one has neither its old nor its new value. Idempotent. */
     record ReplacePolicies(List<PolicyReplacement> replacements) implements DefinitionChange {
+        /** A batch must fit into one Raft entry. */
+        public static final int MAX_BYTES = 2_000_000;
+
+        public boolean isTooLarge() {
+            RecordWriter out = new RecordWriter();
+            ChangeCodec.write(out, this);
+            return out.toByteArray().length > MAX_BYTES;
+        }
+
         /** Returns the equivalent unconditional changes, with the deletions first. */
         public List<DefinitionChange> steps() {
             return replacements.stream()

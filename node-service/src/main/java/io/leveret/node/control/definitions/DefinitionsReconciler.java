@@ -4,13 +4,13 @@ import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.node.bridge.shovel.ShovelReader;
-import io.leveret.node.broker.definitions.ChangeCodec;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.broker.definitions.PolicyReplacement;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -37,8 +37,6 @@ import javax.crypto.Mac;
 final class DefinitionsReconciler {
     private static final int ID_BYTES = 12;
 
-    /** Maximum size of a vhost's policy changes, which must fit into one Raft entry. */
-    private static final int MAX_BATCH_BYTES = 2_000_000;
 
     private static final int MAX_REMOVALS_IN_FLIGHT = 128;
 
@@ -118,12 +116,10 @@ final class DefinitionsReconciler {
     }
 
     private static DefinitionChange toBatch(VhostName vhost, List<PolicyReplacement> replacements) {
-        DefinitionChange batch = new DefinitionChange.ReplacePolicies(replacements);
-        RecordWriter out = new RecordWriter();
-        ChangeCodec.write(out, batch);
-        if (out.toByteArray().length > MAX_BATCH_BYTES) {
-            throw ControlApiException.badRequest("the policy changes of vhost '" + vhost + "' exceed " + MAX_BATCH_BYTES
-                    + " bytes. Apply them in several files");
+        var batch = new DefinitionChange.ReplacePolicies(replacements);
+        if (batch.isTooLarge()) {
+            throw ControlApiException.badRequest("the policy changes of vhost '" + vhost + "' exceed "
+                    + DefinitionChange.ReplacePolicies.MAX_BYTES + " bytes. Apply them in several files");
         }
         return batch;
     }
