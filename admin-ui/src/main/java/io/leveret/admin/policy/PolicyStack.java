@@ -7,8 +7,6 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.PolicyView;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,10 +16,6 @@ import java.util.TreeMap;
  * explains a queue that does not exist yet, and those of 1.2.0 explain none. Deterministic.
  */
 record PolicyStack(List<PolicyDefinition> policies) {
-    private static final Comparator<PolicyDefinition> PRECEDENCE = Comparator.comparingInt(PolicyDefinition::priority)
-            .thenComparing(policy -> PolicyInheritance.inherits(policy.definition()))
-            .reversed()
-            .thenComparing(policy -> policy.name().codePoints().toArray(), Arrays::compare);
 
     static PolicyStack of(List<PolicyView> all, String queue, QueueType type) {
         List<PolicyDefinition> matching = all.stream()
@@ -34,7 +28,7 @@ record PolicyStack(List<PolicyDefinition> policies) {
                         policy.priority(),
                         policy.definition()))
                 .filter(type::accepts)
-                .sorted(PRECEDENCE)
+                .sorted(PolicyInheritance.PRECEDENCE)
                 .toList();
         return new PolicyStack(matching.subList(0, PolicyInheritance.depth(matching)));
     }

@@ -206,8 +206,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private Optional<String> applyChanges(List<DefinitionChange> changes) throws LinkException {
-        int first = (int)
-                changes.stream().takeWhile(change -> !isPolicyChange(change)).count();
+        int first = (int) changes.stream()
+                .takeWhile(change -> !PolicyReplacement.isPolicyChange(change))
+                .count();
         if (first == changes.size()) {
             return local.applyDefinitions(changes);
         }
@@ -218,7 +219,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 PolicyReplacement.between(localImage(), desired.image(), local.name()));
         List<DefinitionChange> batched = new ArrayList<>(changes);
         if (isSupported(batch)) {
-            batched.removeIf(DefinitionFollower::isPolicyChange);
+            batched.removeIf(PolicyReplacement::isPolicyChange);
             batched.add(first, batch);
         }
         return local.applyDefinitions(batched);
@@ -231,13 +232,6 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 && batch.steps().stream()
                         .flatMap(step -> policyFeatures(step).stream())
                         .allMatch(flags::isEnabled);
-    }
-
-    private static boolean isPolicyChange(DefinitionChange change) {
-        return change instanceof DefinitionChange.PutPolicy
-                || change instanceof DefinitionChange.DeletePolicy
-                || change instanceof DefinitionChange.PutOperatorPolicy
-                || change instanceof DefinitionChange.DeleteOperatorPolicy;
     }
 
     private static List<Feature> policyFeatures(DefinitionChange change) {

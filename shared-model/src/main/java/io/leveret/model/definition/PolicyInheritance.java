@@ -1,5 +1,8 @@
 package io.leveret.model.definition;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +12,12 @@ import java.util.TreeMap;
  * format compatibility. Deterministic.
  */
 public final class PolicyInheritance {
+    /** Orders the policies that match the same object, from the top. UTF-8 sorts by code point, unlike UTF-16. */
+    public static final Comparator<PolicyDefinition> PRECEDENCE = Comparator.comparingInt(PolicyDefinition::priority)
+            .reversed()
+            .thenComparing(policy -> !inherits(policy.definition()))
+            .thenComparing(policy -> policy.name().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
     private PolicyInheritance() {}
 
     public static boolean inherits(Map<String, ?> definition) {

@@ -7,7 +7,6 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -31,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * matcher until the vhost's policies change. Thread-safe.
  */
 public final class PolicyMatcher {
-    /** Orders the policies that match the same object, with the winner first. */
-    public static final Comparator<PolicyDefinition> PRECEDENCE = Comparator.comparingInt(PolicyDefinition::priority)
-            .reversed()
-            .thenComparing(policy -> !PolicyInheritance.inherits(policy.definition()))
-            .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
     /** Inheriting policies have exponentially many combinations. */
     private static final int MAX_CACHED_COMBINATIONS = 10_000;
@@ -214,8 +208,8 @@ public final class PolicyMatcher {
                                 .filter(type -> type.accepts(policy))
                                 .collect(Collectors.toUnmodifiableSet()),
                         new AtomicBoolean());
-                int index =
-                        Collections.binarySearch(sorted, compiled, Comparator.comparing(Compiled::policy, PRECEDENCE));
+                int index = Collections.binarySearch(
+                        sorted, compiled, Comparator.comparing(Compiled::policy, PolicyInheritance.PRECEDENCE));
                 sorted.add(index < 0 ? -index - 1 : index, compiled);
             } catch (IllegalArgumentException e) {
                 // Skip a policy that another version accepted, but that this one cannot compile.
@@ -223,11 +217,6 @@ public final class PolicyMatcher {
             }
         }
         return sorted;
-    }
-
-    /** Compares the UTF-8 bytes, which sort by code point, unlike UTF-16. */
-    private static int compareByCodePoint(String a, String b) {
-        return Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns a Bloom filter of the text's pairs of adjacent characters, which rules out most policies cheaply. */

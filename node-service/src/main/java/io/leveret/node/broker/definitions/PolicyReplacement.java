@@ -21,6 +21,14 @@ public record PolicyReplacement(
         }
     }
 
+    /** Whether the change saves or deletes one policy or operator policy. */
+    public static boolean isPolicyChange(DefinitionChange change) {
+        return change instanceof DefinitionChange.PutPolicy
+                || change instanceof DefinitionChange.DeletePolicy
+                || change instanceof DefinitionChange.PutOperatorPolicy
+                || change instanceof DefinitionChange.DeleteOperatorPolicy;
+    }
+
     /** Lists the policies and operator policies of a vhost that differ. */
     public static List<PolicyReplacement> between(DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
         return Stream.concat(

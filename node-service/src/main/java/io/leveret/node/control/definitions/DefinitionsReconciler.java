@@ -9,8 +9,6 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.broker.definitions.PolicyReplacement;
-import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -37,7 +35,6 @@ import javax.crypto.Mac;
 final class DefinitionsReconciler {
     private static final int ID_BYTES = 12;
 
-
     private static final int MAX_REMOVALS_IN_FLIGHT = 128;
 
     private final MetadataStore store;
@@ -54,10 +51,7 @@ final class DefinitionsReconciler {
         SHOVELS;
 
         static Phase of(DefinitionChange change) {
-            if (change instanceof DefinitionChange.PutPolicy
-                    || change instanceof DefinitionChange.PutOperatorPolicy
-                    || change instanceof DefinitionChange.DeletePolicy
-                    || change instanceof DefinitionChange.DeleteOperatorPolicy) {
+            if (PolicyReplacement.isPolicyChange(change)) {
                 return POLICIES;
             }
             if (change instanceof DefinitionChange.DeclareQueue

@@ -4,12 +4,12 @@ import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -162,7 +162,7 @@ final class PolicyReview {
         return policies.values().stream()
                 .filter(other ->
                         QueueType.CLASSIC.accepts(other) && other.definition().containsKey(PolicyKey.HA_MODE.key()))
-                .filter(other -> PolicyMatcher.PRECEDENCE.compare(policy, other) < 0)
+                .filter(other -> PolicyInheritance.PRECEDENCE.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()
                 .orElse(null);

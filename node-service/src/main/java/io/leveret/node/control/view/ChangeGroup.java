@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What the queues or exchanges of one {@link SettingsChange} have in common. Immutable.
  *
  * @param keys changes with the same effect, old policy and new policy
- * @param problem why dead letters are unroutable; empty for other effects
+ * @param problem why dead letters or unroutable messages reach no queue; empty for other effects
  */
 record ChangeGroup(String kind, String effect, List<KeyChange> keys, boolean isRisky, String problem) {
     private static final int MAX_NAMES = 10;
@@ -29,7 +29,11 @@ record ChangeGroup(String kind, String effect, List<KeyChange> keys, boolean isR
     private String describe(int count) {
         String subject = String.format(Locale.ROOT, "%,d %s%s ", count, kind, count == 1 ? "" : "s");
         if (keys.isEmpty()) {
-            return subject + "would have no dead-letter queue: " + problem;
+            return subject
+                    + (kind.equals(SettingsChange.QUEUE)
+                            ? "would have no dead-letter queue: "
+                            : "would have no queue for unroutable messages: ")
+                    + problem;
         }
         String ending = count == 1 ? "s " : " ";
         KeyChange first = keys.get(0);

@@ -27,7 +27,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether the dead letters of a vhost's queues would reach another queue. Where the route depends on the
+ * Checks whether a vhost's dead letters and unroutable messages would reach a queue. Where the route depends on the
  * message, any binding is assumed to match. Deterministic. Not thread-safe.
  */
 final class DeadLetterCheck {
@@ -71,8 +71,23 @@ final class DeadLetterCheck {
         } else if (target.exchange().isEmpty()) {
             return "queue '" + target.routingKey() + "' does not exist";
         }
-        return "exchange '" + target.exchange() + "' "
-                + (exchange(target.exchange()) == null ? "does not exist" : "has no matching binding to a queue");
+        return describeDeadEnd(target.exchange());
+    }
+
+    /** Returns why an exchange's alternate exchange leads to no queue, or null if it does or there is none. */
+    @Nullable
+    String findAlternateProblem(EffectiveSettings settings) {
+        return settings.values().get(PolicyKey.ALTERNATE_EXCHANGE) instanceof String alternate
+                        && reachable
+                                .computeIfAbsent(alternate, this::queuesBehind)
+                                .isEmpty()
+                ? describeDeadEnd(alternate)
+                : null;
+    }
+
+    private String describeDeadEnd(String name) {
+        return "exchange '" + name + "' "
+                + (exchange(name) == null ? "does not exist" : "has no matching binding to a queue");
     }
 
     private List<String> route(DeadLetterTarget target) {

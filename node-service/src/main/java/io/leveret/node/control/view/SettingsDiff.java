@@ -77,12 +77,18 @@ public final class SettingsDiff {
         PolicyMatcher oldPolicies = matcher(before, vhost);
         PolicyMatcher newPolicies = matcher(after, vhost);
         diff.addQueues(before, after, oldPolicies, newPolicies);
+        DeadLetterCheck oldAlternates = new DeadLetterCheck(before, vhost, oldPolicies, "");
+        DeadLetterCheck newAlternates = new DeadLetterCheck(after, vhost, newPolicies, "");
         after.exchanges(vhost).forEach((name, exchange) -> {
             ExchangeDefinition old = before.exchange(exchange.name());
             if (old != null && !name.isEmpty()) {
                 EffectiveSettings oldSettings = EffectiveSettings.of(old, oldPolicies.forExchange(name));
                 EffectiveSettings newSettings = EffectiveSettings.of(exchange, newPolicies.forExchange(name));
                 diff.add(name, diff.compare(SettingsChange.EXCHANGE, oldSettings, newSettings));
+                String problem = newAlternates.findAlternateProblem(newSettings);
+                if (problem != null && !problem.equals(oldAlternates.findAlternateProblem(oldSettings))) {
+                    diff.addUnroutable(SettingsChange.EXCHANGE, name, problem);
+                }
             }
         });
         return diff;
@@ -143,10 +149,14 @@ public final class SettingsDiff {
                             || comparison.after.limit(PolicyKey.DELIVERY_LIMIT)
                                     < comparison.before.limit(PolicyKey.DELIVERY_LIMIT)
                             || !problem.equals(oldRoutes.findProblem(old, oldPolicy, comparison.before)))) {
-                namesOf(new ChangeGroup(SettingsChange.QUEUE, SettingsChange.UNROUTABLE, List.of(), true, problem))
-                        .add(name);
+                addUnroutable(SettingsChange.QUEUE, name, problem);
             }
         });
+    }
+
+    private void addUnroutable(String kind, String name, String problem) {
+        namesOf(new ChangeGroup(kind, SettingsChange.UNROUTABLE, List.of(), true, problem))
+                .add(name);
     }
 
     private void add(String name, Comparison comparison) {

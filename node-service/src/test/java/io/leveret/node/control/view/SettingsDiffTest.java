@@ -125,6 +125,21 @@ class SettingsDiffTest {
     }
 
     @Test
+    void reportsAlternateExchangeThatLosesItsQueue() {
+        apply(new DefinitionChange.PutPolicy(new PolicyDefinition(
+                VHOST, "p", "direct", ApplyTo.EXCHANGES, 0, parse("'alternate-exchange':'amq.topic'"))));
+        DefinitionsImage unbound = image;
+        bindDeadLetterQueue();
+
+        assertThat(SettingsDiff.between(image, unbound))
+                .map(SettingsChange::sentence)
+                .containsExactly("1 exchange would have no queue for unroutable messages:"
+                        + " exchange 'amq.topic' has no matching binding to a queue");
+        assertThat(SettingsDiff.between(unbound, image)).isEmpty();
+        assertThat(SettingsDiff.between(unbound, unbound)).isEmpty();
+    }
+
+    @Test
     void skipsAQueueWhoseArgumentWins() {
         declare("q3", "'x-max-length':1");
 
