@@ -20,7 +20,9 @@ class ClusterSimulationTest {
         ACCIDENTS,
         DEDUP,
         DEDUP_ACCIDENTS,
-        RETRIES
+        RETRIES,
+        SYNC_WINDOW,
+        SYNC_WINDOW_ACCIDENTS
     }
 
     @ParameterizedTest
@@ -55,9 +57,9 @@ class ClusterSimulationTest {
 
     private static Coverage simulate(Run run, long seed) {
         Role role = switch (run) {
-            case NO_EVICTIONS, PLAIN, DEDUP, RETRIES -> Role.NONE;
+            case NO_EVICTIONS, PLAIN, DEDUP, RETRIES, SYNC_WINDOW -> Role.NONE;
             case CHANGING -> Role.CHANGING;
-            case ACCIDENTS, DEDUP_ACCIDENTS -> Role.ACCIDENTS;
+            case ACCIDENTS, DEDUP_ACCIDENTS, SYNC_WINDOW_ACCIDENTS -> Role.ACCIDENTS;
         };
         return SEEDS.run(seed, each -> {
             SimulatedCluster cluster = new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role);
@@ -68,6 +70,8 @@ class ClusterSimulationTest {
                 case NO_EVICTIONS, PLAIN, CHANGING, ACCIDENTS -> cluster.run();
                 case DEDUP, DEDUP_ACCIDENTS -> cluster.withDuplicates(each).run();
                 case RETRIES -> cluster.withRetries(each).run();
+                case SYNC_WINDOW, SYNC_WINDOW_ACCIDENTS ->
+                    cluster.withSyncWindow().run();
             };
         });
     }

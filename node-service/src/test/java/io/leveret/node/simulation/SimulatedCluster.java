@@ -103,6 +103,7 @@ final class SimulatedCluster {
     private final boolean isTraced;
     private final Map<Long, Ledger> ledgers = new HashMap<>();
     private boolean isAutomatic;
+    private long syncWindowBytes;
     private boolean isResting;
     private long now;
 
@@ -239,7 +240,13 @@ final class SimulatedCluster {
     }
 
     LeaderSettings settings() {
-        return new LeaderSettings(inSyncMin, false, isAutomatic, 2, 1 << 20, mirrorDeadline);
+        return new LeaderSettings(inSyncMin, false, isAutomatic, 2, 1 << 20, syncWindowBytes, mirrorDeadline);
+    }
+
+    /** Sets a window that holds a few backfill batches, or all of them. Otherwise each batch exceeds it. */
+    SimulatedCluster withSyncWindow() {
+        syncWindowBytes = seed % 2 == 0 ? LeaderSettings.DEFAULT.syncWindowBytes() : 500;
+        return this;
     }
 
     /** The ha-min-in-sync of the policy. Only evictions and takeovers read it there. */

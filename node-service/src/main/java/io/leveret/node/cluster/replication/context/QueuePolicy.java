@@ -102,14 +102,17 @@ public record QueuePolicy(
                     true,
                     defaults.syncBatchMessages(),
                     defaults.syncBatchBytes(),
+                    defaults.syncWindowBytes(),
                     settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
                 mirroring.neededInSync(definition.type().replicatesByMajority(), dataNodes),
                 definition.type().replicatesByMajority(),
                 mirroring.isSyncAutomatic(),
-                mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : defaults.syncBatchMessages(),
+                // As in RabbitMQ, a batch size of 1 selects the default.
+                mirroring.syncBatchSize() > 1 ? mirroring.syncBatchSize() : defaults.syncBatchMessages(),
                 defaults.syncBatchBytes(),
+                defaults.syncWindowBytes(),
                 settings.mirrorDeadlineNanos());
     }
 }

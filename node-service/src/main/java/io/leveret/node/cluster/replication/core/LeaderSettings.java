@@ -8,6 +8,7 @@ package io.leveret.node.cluster.replication.core;
  * @param isSyncAutomatic whether ha-sync-mode is automatic
  * @param syncBatchMessages ha-sync-batch-size: the maximum number of messages per synchronisation batch
  * @param syncBatchBytes the maximum size of a synchronisation batch, which a single message may exceed
+ * @param syncWindowBytes further batches are sent while a mirror has fewer unacknowledged bytes than this
  * @param mirrorDeadlineNanos how long an in-sync replica may take to acknowledge an event
  */
 public record LeaderSettings(
@@ -16,7 +17,9 @@ public record LeaderSettings(
         boolean isSyncAutomatic,
         int syncBatchMessages,
         long syncBatchBytes,
+        long syncWindowBytes,
         long mirrorDeadlineNanos) {
     /** The defaults, which match RabbitMQ's where it has an equivalent setting. */
-    public static final LeaderSettings DEFAULT = new LeaderSettings(1, false, false, 4096, 1 << 20, 5_000_000_000L);
+    public static final LeaderSettings DEFAULT =
+            new LeaderSettings(1, false, false, 4096, 1 << 20, 4 << 20, 5_000_000_000L);
 }

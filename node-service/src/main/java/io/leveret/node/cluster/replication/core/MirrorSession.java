@@ -33,6 +33,7 @@ public final class MirrorSession {
 
     long ackedControls;
     long durableControls;
+    final UnackedBackfills unackedBackfills = new UnackedBackfills();
 
     /** The last message id to compare with the mirror. Later events reach it through the leader's event stream. */
     MessageId compareUpTo = MessageId.ZERO;

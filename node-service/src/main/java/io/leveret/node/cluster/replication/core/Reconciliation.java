@@ -18,12 +18,12 @@ import java.util.function.Predicate;
  * "Cut, compare, backfill and join".
  *
  * <p>Per mirror, it holds the ids of the missing messages, one comparison of up to {@link ReplicaDiff#MAX_ID_RANGES} id
- * ranges, and up to {@link #MAX_BACKFILLS_IN_FLIGHT} batches in flight. Owned by the queue's executor.
+ * ranges, and the sizes of the batches in flight. Owned by the queue's executor.
  */
 final class Reconciliation {
 
-    /** Maximum unacked batches of missing messages per mirror. One is in transit while the mirror writes the other. */
-    private static final int MAX_BACKFILLS_IN_FLIGHT = 2;
+    /** Unacked batches allowed even if they exceed the window. One is in transit while the mirror writes the other. */
+    private static final int MIN_BACKFILLS_IN_FLIGHT = 2;
 
     private final LeaderLog log;
     private final ReplicaState state;
@@ -217,7 +217,7 @@ final class Reconciliation {
                 || session.stage != Stage.CUT
                 || !session.isCompared
                 || session.isReading
-                || session.sentControls - session.ackedControls >= MAX_BACKFILLS_IN_FLIGHT) {
+                || (isWindowFull(session) && session.sentControls - session.ackedControls >= MIN_BACKFILLS_IN_FLIGHT)) {
             return;
         }
         List<LiveMessage> selected = BackfillSelector.selectBatch(
@@ -226,6 +226,10 @@ final class Reconciliation {
             session.isReading = true;
             output.readForBackfill(session, selected);
         }
+    }
+
+    private boolean isWindowFull(MirrorSession session) {
+        return session.unackedBackfills.bytes() >= settings.syncWindowBytes();
     }
 
     void resumeBackfill(MirrorSession session) {
@@ -251,6 +255,10 @@ final class Reconciliation {
             session.sentControls++;
             output.send(
                     session.node(), new ReplicaMessage.Backfill(log.epoch(), session.id, session.sentControls, toSend));
+            session.unackedBackfills.add(session.sentControls, toSend);
+            if (!isWindowFull(session) && !session.missingIds.isEmpty()) {
+                maybeStartBackfill(session);
+            }
         }
     }
 
@@ -289,6 +297,7 @@ final class Reconciliation {
         session.received = max(session.received, ack.received().min(end));
         session.durable = max(session.durable, ack.durable().min(end));
         session.ackedControls = Math.max(session.ackedControls, ack.controlCount());
+        session.unackedBackfills.acknowledge(session.ackedControls);
         session.durableControls = Math.max(session.durableControls, ack.durableControlCount());
         maybeStartBackfill(session);
     }

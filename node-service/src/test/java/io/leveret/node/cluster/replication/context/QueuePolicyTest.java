@@ -129,4 +129,13 @@ class QueuePolicyTest {
         assertThat(settings.maxPriority()).isZero();
         assertThat(settings.isSingleActive()).isFalse();
     }
+
+    @Test
+    void syncBatchSizeOfOneSelectsTheDefault() {
+        assertThat(List.of(1L, 2L))
+                .extracting(size -> of(Map.of(), Map.of("ha-mode", "all", "ha-sync-batch-size", size), null)
+                        .replication()
+                        .syncBatchMessages())
+                .containsExactly(4096, 2);
+    }
 }

@@ -121,7 +121,7 @@ class LeaderCoreTest {
     }
 
     private static LeaderSettings quorumOf(int majority) {
-        return new LeaderSettings(majority, true, true, 2, 1 << 20, LeaderFixture.DEADLINE);
+        return new LeaderSettings(majority, true, true, 2, 1 << 20, 4 << 20, LeaderFixture.DEADLINE);
     }
 
     @Test
@@ -430,7 +430,8 @@ class LeaderCoreTest {
 
     @Test
     void aBackfillIsBoundedByAllBytesOfItsMessages() {
-        LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), ProtocolRules.ALL, 2);
+        LeaderFixture it =
+                new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 4 << 20, 1), ProtocolRules.ALL, 2);
         for (int number = 1; number <= 5; number++) {
             Message message = new Message("x", "q", new byte[400_000], new byte[0], true);
             it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message, false));

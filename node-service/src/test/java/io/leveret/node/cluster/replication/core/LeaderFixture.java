@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     final LeaderCore core;
     final Set<Long> deletedQueues = new HashSet<>();
     ReplicaSet placement;
+    private final List<Runnable> pendingReads = new ArrayList<>();
     private long appended;
 
     LeaderFixture(LeaderSettings settings, ProtocolRules rules, Integer... inSync) {
@@ -81,11 +83,11 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     static LeaderSettings manualSync() {
-        return new LeaderSettings(1, false, false, 2, 1 << 20, DEADLINE);
+        return new LeaderSettings(1, false, false, 2, 1 << 20, 4 << 20, DEADLINE);
     }
 
     static LeaderSettings settings(int inSyncMin) {
-        return new LeaderSettings(inSyncMin, false, true, 2, 1 << 20, DEADLINE);
+        return new LeaderSettings(inSyncMin, false, true, 2, 1 << 20, 4 << 20, DEADLINE);
     }
 
     List<String> taken() {
@@ -177,6 +179,20 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     @Override
     public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
         reads.add(wanted);
+        pendingReads.add(() -> core.onBodiesRead(
+                session,
+                wanted.stream()
+                        .map(entry -> MessageCopy.of(entry, Objects.requireNonNull(entry.message())))
+                        .toList()));
+    }
+
+    /** Completes the pending backfill reads, and those that they start. Returns their number. */
+    int completeReads() {
+        int count = 0;
+        for (; !pendingReads.isEmpty(); count++) {
+            pendingReads.remove(0).run();
+        }
+        return count;
     }
 
     @Override

@@ -286,7 +286,7 @@ class MirrorEvictionTest implements MirrorNodes {
 
     @Test
     void noPublishWaitsForAMirrorThatNeedsSyncQueue() {
-        startAfterFailover(new LeaderSettings(2, false, false, 2, 1 << 20, LeaderFixture.DEADLINE));
+        startAfterFailover(new LeaderSettings(2, false, false, 2, 1 << 20, 4 << 20, LeaderFixture.DEADLINE));
         leader.hello(3, 1, MessageId.ZERO);
         leader.heldNothing(3, 1, new MessageId(5, 1));
         assertThat(leader.taken()).contains("nack 1..1");
