@@ -173,9 +173,10 @@ public final class MigrateVerb {
         String counts = countsByKind.entrySet().stream()
                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .collect(Collectors.joining(", "));
-        call.printInfo("Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
-                + count(report, MigrationFinding.DIFFERENT) + " differ, "
-                + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
+        call.printInfo(
+                "Objects checked (" + counts + "): " + quantity(count(report, MigrationFinding.SAME), "stays", "stay")
+                        + " the same, " + quantity(count(report, MigrationFinding.DIFFERENT), "differs", "differ")
+                        + ", " + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
         if (!report.policyWarning().isEmpty()) {
             call.printInfo("Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
         }
@@ -196,12 +197,16 @@ public final class MigrateVerb {
                             report.diskFree() / MIB);
             call.printInfo(String.format(
                     Locale.ROOT,
-                    "%d messages are queued on the source cluster. They take %d MiB for each replica%s. To move them takes about %d minutes.",
-                    report.messages(),
+                    "%s queued on the source cluster. That takes %d MiB for each replica%s. The move takes about %s.",
+                    quantity(report.messages(), "message is", "messages are"),
                     report.bytes() / MIB,
                     freeSpace,
-                    1 + report.messages() / MESSAGES_PER_SECOND / 60));
+                    quantity(1 + report.messages() / MESSAGES_PER_SECOND / 60, "minute", "minutes")));
         }
+    }
+
+    private static String quantity(long count, String singular, String plural) {
+        return count + " " + (count == 1 ? singular : plural);
     }
 
     private static JsonNode toCell(@Nullable Object value) {

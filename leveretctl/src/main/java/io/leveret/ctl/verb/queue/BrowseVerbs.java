@@ -251,7 +251,7 @@ public final class BrowseVerbs {
                 call.warn(file + " is incomplete: it has " + offset + " of " + size + " bytes");
             }
         }
-        call.printInfo("Saved " + size + " bytes in " + file);
+        call.printInfo("Saved " + size + (size == 1 ? " byte in " : " bytes in ") + file);
     }
 
     private static int writePart(JsonNode part, OutputStream out) throws IOException {

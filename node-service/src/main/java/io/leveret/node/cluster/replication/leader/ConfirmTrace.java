@@ -50,7 +50,11 @@ final class ConfirmTrace {
         acceptedAt = context.clock.nanoTime();
         int self = context.localNodeNumber();
         boolean needsFsync = message.isPersistent() && core.state().isDurable();
-        addStep(0L, self, "accepted " + message.body().length + " bytes, " + (needsFsync ? "persistent" : "transient"));
+        int size = message.body().length;
+        addStep(
+                0L,
+                self,
+                "accepted " + size + (size == 1 ? " byte, " : " bytes, ") + (needsFsync ? "persistent" : "transient"));
         if (needsFsync) {
             pending.add(new PendingStep(self, "on disk", core.state()::durableEnd));
         }
