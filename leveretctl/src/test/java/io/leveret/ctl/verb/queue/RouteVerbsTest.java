@@ -34,4 +34,15 @@ class RouteVerbsTest extends CtlTest {
         assertThat(run("explain_route", "", "q", "--headers", headers).err())
                 .contains("--headers must be a JSON object");
     }
+
+    @Test
+    void sendsHeadersTogetherWithOtherProperties() {
+        run("explain_route", "", "q", "--properties", "{\"message_id\":\"7\"}", "--headers", "{\"a\":1}");
+
+        assertThat(requests)
+                .contains(REQUEST
+                        + " {\"routing_key\":\"q\",\"properties\":{\"message_id\":\"7\",\"headers\":{\"a\":1}}}");
+        assertThat(run("explain_route", "", "q", "--properties", "[]").err())
+                .contains("--properties must be a JSON object");
+    }
 }

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource;
 
 import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
@@ -18,8 +19,10 @@ import io.leveret.node.control.view.RouteExplainer;
 import io.leveret.node.control.view.RoutingGraph;
 import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -207,5 +210,82 @@ class RouteExplanationTest {
         assertThat(explanation.queues()).hasSize(55).hasSize(explanation.queueCount());
         assertThat(explanation.isTruncated()).isTrue();
         assertThat(explanation.steps()).hasSizeBetween(1_000, 1_050);
+    }
+
+    /** Explains a message after adding bindings that it does not match to the exchange {@code crowded}. */
+    private static RouteExplanation explainCrowded(
+            String crowded, String exchange, String key, Map<String, Object> headers) {
+        VhostName vhost = new VhostName("/");
+        DefinitionsImage image = node.broker().store().image();
+        for (int i = 0; i < 40_000; i++) {
+            BindingDefinition binding = new BindingDefinition(
+                    new ExchangeName(vhost, crowded),
+                    RoutingGraph.queue("sink"),
+                    "a.rather.long.binding.key." + i,
+                    Map.of("id", i));
+            image = new DefinitionChange.Bind(binding).applyTo(image).image();
+        }
+        byte[] header = MessageProperties.builder().headers(headers).toBytes();
+        return new RouteExplainer(node.broker().vhosts().find(vhost), image)
+                .explain(new Message(exchange, key, header, new byte[0], false), List.of());
+    }
+
+    @Test
+    void reportsAnIncompleteSearchForTheNearestBindings() {
+        RouteExplanation explanation = explainCrowded("amq.direct", "amq.direct", "k".repeat(255), Map.of());
+
+        assertThat(format(explanation))
+                .containsSubsequence("Nearest", "Not shown: bindings that may be nearer", "Unroutable");
+        assertThat(explanation.isTruncated()).isTrue();
+    }
+
+    @Test
+    void stopsFollowingDeadLettersAtTheWorkLimit() {
+        put("exchanges", "costly", "{'type':'fanout'}");
+        for (int i = 0; i < 15; i++) {
+            put("queues", "costly" + i, "{'arguments':{'x-dead-letter-exchange':'amq.match'}}");
+            bind("costly", "q/costly" + i, "{}");
+        }
+
+        RouteExplanation explanation = explainCrowded("amq.match", "costly", "", Map.of("id", 7));
+
+        assertThat(format(explanation))
+                .containsSubsequence("Queue sink", "Not shown: the rest of this route")
+                .doesNotContain("Discarded");
+        assertThat(explanation.queueCount()).isEqualTo(15);
+        assertThat(explanation.isTruncated()).isTrue();
+    }
+
+    @Test
+    void refusesDelayedRoutesThatItCannotCount() {
+        put("exchanges", "delays", "{'type':'fanout'}");
+        for (int i = 0; i < 27; i++) {
+            put("exchanges", "delay" + i, "{'type':'x-delayed-message','arguments':{'x-delayed-type':'fanout'}}");
+            bind("delays", "e/delay" + i, "{}");
+            bind("delay" + i, "e/amq.match", "{}");
+        }
+
+        assertThatThrownBy(() -> explainCrowded("amq.match", "delays", "", Map.of("x-delay", 1)))
+                .hasMessageContaining("too many bindings");
+    }
+
+    @Test
+    void hashesTheGivenProperty() {
+        put("exchanges", "byId", "{'type':'x-consistent-hash','arguments':{'hash-property':'message_id'}}");
+        for (String queue : List.of("left", "right")) {
+            put("queues", queue, "{}");
+            bind("byId", "q/" + queue, "{'routing_key':'1'}");
+        }
+
+        Set<String> reached = new HashSet<>();
+        for (int id = 0; id < 20; id++) {
+            String body = "{\"routing_key\":\"\",\"properties\":{\"message_id\":\"" + id + "\"}}";
+            ControlFixture.Reply reply = node.ask("POST", ExchangeOperations.EXPLAIN_ROUTE.path("/", "byId"), body);
+            reached.addAll(JsonMapper.shared()
+                    .readValue(reply.body(), RouteExplanation.class)
+                    .queues());
+        }
+
+        assertThat(reached).containsExactlyInAnyOrder("left", "right");
     }
 }
