@@ -32,10 +32,11 @@ public record DiscardSummary(
         @JsonProperty("sustained") boolean isSustained,
         @Nullable DiscardCause cause,
         @Nullable String target) {
-    /** Exchanges lead, because no other list has their diagnosis. */
+    /** Exchanges lead, because no other list has their diagnosis. Declined publishes lose nothing, so they go last. */
     public static final Comparator<DiscardSummary> WORST_FIRST = Comparator.comparing(
                     DiscardSummary::isDiagnosedExchange)
             .thenComparing(DiscardSummary::isSustained)
+            .thenComparing(DiscardSummary::wasAccepted)
             .thenComparingLong(DiscardSummary::messages)
             .reversed()
             .thenComparing(DiscardSummary::vhost)
@@ -50,6 +51,11 @@ public record DiscardSummary(
     @JsonIgnore
     public boolean isDiagnosedExchange() {
         return isSustained && isExchange();
+    }
+
+    private boolean wasAccepted() {
+        MessageOutcome outcome = MessageOutcome.of(reason);
+        return outcome == null || outcome.category() != MessageOutcome.Category.DECLINED;
     }
 
     /** Adds what another node has counted for the same object and reason. */

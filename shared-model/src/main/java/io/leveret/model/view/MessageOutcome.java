@@ -1,6 +1,7 @@
 package io.leveret.model.view;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** What has finally happened to a message in one queue or exchange. */
 public enum MessageOutcome {
@@ -36,6 +37,8 @@ public enum MessageOutcome {
         DECLINED
     }
 
+    private static final MessageOutcome[] VALUES = values();
+
     private final Category category;
     private final String label;
     private final String word = name().toLowerCase(Locale.ROOT);
@@ -60,11 +63,16 @@ public enum MessageOutcome {
 
     /** Returns the label of the outcome with this name, or the name if this release does not know it. */
     public static String labelOf(String word) {
-        for (MessageOutcome outcome : values()) {
+        MessageOutcome outcome = of(word);
+        return outcome == null ? word : outcome.label;
+    }
+
+    static @Nullable MessageOutcome of(String word) {
+        for (MessageOutcome outcome : VALUES) {
             if (outcome.word.equals(word)) {
-                return outcome.label;
+                return outcome;
             }
         }
-        return word;
+        return null;
     }
 }

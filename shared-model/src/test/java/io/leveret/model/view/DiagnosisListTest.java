@@ -55,4 +55,14 @@ class DiagnosisListTest {
     private static DiscardSummary discards(String type, long count, boolean isSustained) {
         return new DiscardSummary("/", type, "orders", "unroutable", count, 9, 1, isSustained, null, null);
     }
+
+    @Test
+    void duplicatesDoNotDisplaceALostMessage() {
+        DiscardSummary lost = discards("queue", 1, false);
+        DiscardSummary duplicates = new DiscardSummary("/", "queue", "a", "duplicate", 5_000, 9, 1, false, null, null);
+
+        assertThat(DiscardReport.merge(List.of(new DiscardReport(List.of(duplicates, lost), List.of())), 1)
+                        .items())
+                .containsExactly(lost);
+    }
 }
