@@ -216,9 +216,13 @@ public final class PermissionChecker {
         check(Permission.CONFIGURE, queue);
     }
 
-    /** Checks that the user may silence the queue's diagnoses, and end its silences. */
+    /** Checks that the user may silence the queue's diagnoses, and end its silences. A delay queue counts as its exchange. */
     public void checkSilence(QueueName queue) {
-        check(Permission.CONFIGURE, queue);
+        if (QueueKind.of(queue) == QueueKind.DELAY) {
+            checkSilence(DelayQueue.exchangeOf(queue));
+        } else {
+            check(Permission.CONFIGURE, queue);
+        }
     }
 
     public void checkSilence(ExchangeName exchange) {
