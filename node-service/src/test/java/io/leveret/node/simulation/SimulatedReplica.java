@@ -464,7 +464,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     @Override
     public void onRemoved(MessageOutcome outcome, long count) {
-        queue.ledger().add(outcome, count);
+        queue.ledger().onRemoved(outcome, count);
     }
 
     private void checkNotPassive(String act) {

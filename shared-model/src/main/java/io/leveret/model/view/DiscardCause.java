@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     message, or {@code unset} if the message was discarded because the setting is missing
  * @param policy the name of the policy or operator policy; absent for other sources
  * @param key the policy key, argument or property
- * @param value its value; absent if it is unset
+ * @param value its value; absent if it is unset. For a property, only the sample of a message that was read has it.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DiscardCause(
@@ -24,9 +24,19 @@ public record DiscardCause(
     public static final String MESSAGE = "message";
     public static final String UNSET = "unset";
 
+    /** Returns the cause for a message that has expired by its own TTL. */
+    public static DiscardCause ofExpiration(@Nullable String millis) {
+        return new DiscardCause(MESSAGE, null, "expiration", millis);
+    }
+
+    /** Returns the cause as users without the {@code read} permission may see it. */
+    public DiscardCause withoutMessageContent() {
+        return source.equals(MESSAGE) ? new DiscardCause(source, null, key, null) : this;
+    }
+
     /** Returns a phrase such as {@code max-length = 10 in policy 'caps'}. */
     public String describe() {
-        String setting = key + " = " + ("".equals(value) ? "''" : value);
+        String setting = value == null ? key : key + " = " + (value.isEmpty() ? "''" : value);
         return switch (source) {
             case POLICY -> setting + " in policy '" + policy + "'";
             case OPERATOR_POLICY -> setting + " in operator policy '" + policy + "'";

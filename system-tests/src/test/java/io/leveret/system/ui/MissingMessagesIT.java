@@ -28,7 +28,7 @@ class MissingMessagesIT {
             new Loss("prices", "Over the length limit", 2, "max-length = 1 in policy 'prices'"),
             new Loss("uploads", "Over the length limit", 2, "argument x-max-length-bytes = 10"),
             new Loss("sessions", "Expired", 3, "message-ttl = 1 in policy 'sessions'"),
-            new Loss("quotes", "Expired", 3, "message property expiration = 1"),
+            new Loss("quotes", "Expired", 3, "message property expiration"),
             new Loss("mail", "Rejected by a consumer", 1, "no dead-letter-exchange"),
             new Loss("jobs", "Over the delivery limit", 1, "argument x-delivery-limit = 0"),
             new Loss("ring", "Dead-letter cycle", 3, "argument x-dead-letter-exchange = ''"),

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +69,8 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     /** Unroutable dead letters to route again once this node has the latest definitions. */
     private final List<Loaded> awaitingCatchUp = new ArrayList<>();
 
-    /** Dead letters that a full target has refused permanently. They may still wait for other targets. */
-    private final IdBitmap refusedIds = new IdBitmap();
+    /** Dead letters that a full target has refused permanently. They may still wait for other targets. Null if empty. */
+    private @Nullable IdBitmap refusedIds;
 
     /** Why the last dead letter was parked without a target, and the queue that was too small for it, if any. */
     private DeadLetterBlockage.Kind unroutableKind = DeadLetterBlockage.Kind.NO_ROUTE;
@@ -264,6 +265,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         String name = "queue '" + target.handle.name().value() + "'";
         if (isFull && !routes.isAtLeastOnce()) {
             logDiscard(name + " is full");
+            refusedIds = Objects.requireNonNullElseGet(refusedIds, IdBitmap::new);
             refusedIds.add(attempt.id);
             attempt.refusedBy = target.handle.name().value();
             target.onCompleted();
@@ -294,8 +296,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
 
     private void complete(SendAttempt attempt, MessageOutcome outcome) {
         loader.release(attempt);
-        store.complete(
-                attempt.id, refusedIds.remove(attempt.id) ? MessageOutcome.TARGET_FULL : outcome, attempt.refusedBy);
+        boolean isRefused = refusedIds != null && refusedIds.remove(attempt.id);
+        if (refusedIds != null && refusedIds.isEmpty()) {
+            refusedIds = null;
+        }
+        store.complete(attempt.id, isRefused ? MessageOutcome.TARGET_FULL : outcome, attempt.refusedBy);
     }
 
     @Override

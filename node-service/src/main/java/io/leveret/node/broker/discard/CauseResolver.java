@@ -35,7 +35,7 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, Map<String, Object
                 ? Expiration.millis(MessageProperties.of(message))
                 : Long.MAX_VALUE;
         if (ownTtl < (value instanceof Number ttl ? ttl.longValue() : Long.MAX_VALUE)) {
-            return new DiscardCause(DiscardCause.MESSAGE, null, "expiration", String.valueOf(ownTtl));
+            return DiscardCause.ofExpiration(String.valueOf(ownTtl));
         } else if (value == null) {
             boolean isFallback = key == PolicyKey.DEAD_LETTER_EXCHANGE || key == PolicyKey.ALTERNATE_EXCHANGE;
             return isFallback ? new DiscardCause(DiscardCause.UNSET, null, key.key(), null) : null;

@@ -57,7 +57,11 @@ public final class DiscardMeter {
     }
 
     public void onSampled(DiscardView sample) {
-        cause = sample.cause();
+        DiscardCause sampled = sample.cause();
+        // A sample whose message was not read must not hide the cause that others have shown.
+        if (sampled != null || sample.routingKey() != null) {
+            cause = sampled == null ? null : sampled.withoutMessageContent();
+        }
         target = sample.target();
     }
 

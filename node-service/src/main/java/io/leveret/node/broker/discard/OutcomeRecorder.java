@@ -1,6 +1,7 @@
 package io.leveret.node.broker.discard;
 
 import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.Message;
@@ -14,9 +15,16 @@ public interface OutcomeRecorder {
     /** Returns whether a message of this size may be read from disk for a sample, and if so counts the read. */
     boolean tryAcquireRead(int bytes);
 
-    /** Stores and returns a sample. {@code key} is the responsible setting, and {@code target} a full target queue. */
+    /** Returns where the responsible setting comes from, or null if it no longer exists. */
+    @Nullable
+    DiscardCause findCause(PolicyKey key, @Nullable Message message);
+
+    /** Frees what {@link #findCause} has cached. */
+    void clearCache();
+
+    /** Stores and returns a sample. {@code target} is the full queue that has refused a dead letter. */
     DiscardView sample(
-            MessageOutcome reason, @Nullable Message message, @Nullable PolicyKey key, @Nullable String target);
+            MessageOutcome reason, @Nullable Message message, @Nullable DiscardCause cause, @Nullable String target);
 
     /** Returns the stored samples, newest first. */
     List<DiscardView> samples();

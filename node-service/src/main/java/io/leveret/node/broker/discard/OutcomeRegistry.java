@@ -85,14 +85,22 @@ public final class OutcomeRegistry {
 
         @Override
         public DiscardView sample(
-                MessageOutcome reason, @Nullable Message message, @Nullable PolicyKey key, @Nullable String target) {
-            DiscardCause cause = key == null ? null : findCause(key, message);
+                MessageOutcome reason,
+                @Nullable Message message,
+                @Nullable DiscardCause cause,
+                @Nullable String target) {
             DiscardView sample = DiscardSamples.sample(clock.currentTimeMillis(), reason, message, cause, target);
             samples.add(this, sample);
             return sample;
         }
 
-        private @Nullable DiscardCause findCause(PolicyKey key, @Nullable Message message) {
+        @Override
+        public void clearCache() {
+            cachedResolver = null;
+        }
+
+        @Override
+        public @Nullable DiscardCause findCause(PolicyKey key, @Nullable Message message) {
             DefinitionsImage image = definitions.get();
             CauseResolver resolver = cachedResolver == null ? null : cachedResolver.get();
             if (resolver == null || !resolver.isBasedOn(image)) {

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -167,6 +168,8 @@ class BackPressureClusterTest {
                                 .ready()
                         * BODY_BYTES)
                 .isLessThan(WINDOW_BYTES);
+        QueueOutcomes outcomes = cluster.outcomes("a", "late");
+        assertThat(outcomes.declined()).isEqualTo(Map.of("overloaded", 40 - outcomes.received()));
         cluster.node("b").diskHangs(false);
     }
 

@@ -12,6 +12,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
@@ -389,6 +390,18 @@ final class ClusterFixture implements AutoCloseable {
             return -1;
         }
         return CompletableFuture.supplyAsync(() -> ReplicaProbe.held(replica), replica.executor())
+                .join();
+    }
+
+    QueueOutcomes outcomes(String leader, String queue) {
+        QueuePlacement placement = placement(queue);
+        LocalReplica replica = node(leader).replicas.replica(placement.incarnation());
+        return CompletableFuture.supplyAsync(
+                        () -> replica.leadership(placement.epoch())
+                                .queue()
+                                .ledger()
+                                .outcomes(),
+                        replica.executor())
                 .join();
     }
 

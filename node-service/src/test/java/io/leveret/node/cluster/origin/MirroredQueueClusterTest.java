@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueUnavailableException;
@@ -427,6 +428,30 @@ class MirroredQueueClusterTest {
             TestSubscriber all = cluster.node("b").subscriber("q", 0).acking().start(0);
             await().untilAsserted(() -> assertThat(all.deliveries).hasSize(3000));
             assertThat(all.bodies()).isEqualTo(bodies(filler, 1, 3000));
+        }
+    }
+
+    @Test
+    void messagesLostOnTheOnlyDiskAreCountedAsCorrupt() throws Exception {
+        ErrorLines.expect("is corrupt");
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a")) {
+            cluster.declare("q", "a");
+            String filler = "x".repeat(1000);
+            TestPublisher publisher = cluster.node("a").publisher("q", 0);
+            for (int round = 1; round <= 6; round++) {
+                publisher.publish(500, filler, true);
+                awaitConfirmed(publisher, round * 500L);
+            }
+            await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
+            await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
+            assertThat(corruptBodies(directory.resolve("a"), filler)).isPositive();
+
+            TestSubscriber all = cluster.node("a").subscriber("q", 0).acking().start(0);
+            cluster.awaitHeld(0, "q", "a");
+
+            QueueOutcomes outcomes = cluster.outcomes("a", "q");
+            assertThat(outcomes.discarded()).isEqualTo(Map.of("corrupt", 3000L - all.deliveries.size()));
+            assertThat(outcomes.totalOut()).isEqualTo(3000);
         }
     }
 

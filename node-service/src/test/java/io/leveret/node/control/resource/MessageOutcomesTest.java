@@ -168,6 +168,12 @@ class MessageOutcomesTest {
         publish("", "lazy", properties().messageId("own").expiration("300"));
         awaitDiscard("ttl", "expired", "m1", "argument x-message-ttl = 1");
         awaitDiscard("lazy", "expired", "own", "message property expiration = 300");
+        assertThat(get("/queues/%2F/lazy/outcomes", QueueOutcomes.class)
+                        .causes()
+                        .get("expired")
+                        .describe())
+                .as("without the read permission")
+                .isEqualTo("message property expiration");
     }
 
     @Test
@@ -260,5 +266,17 @@ class MessageOutcomesTest {
         expect(401, node.ask("GET", "/exchanges/%2F/amq.default/discards", "", "eu"));
         expect(200, node.ask("GET", "/exchanges/%2F/amq.default/outcomes", "", "eu"));
         expect(401, node.ask("GET", "/node/unroutable/%2F/amq.topic", "", "eu"));
+    }
+
+    @Test
+    void silencingADelayQueueNeedsThePermissionToConfigureItsExchange() throws Exception {
+        send("PUT", "/users/owner", "{'password':'secret','tags':'management'}");
+        send("PUT", "/permissions/%2F/owner", "{'configure':'^mine$','write':'.*','read':'.*'}");
+        for (String exchange : List.of("mine", "theirs")) {
+            channel.exchangeDeclare(exchange, "x-delayed-message", true, false, Map.of("x-delayed-type", "direct"));
+        }
+
+        expect(201, node.ask("PUT", "/queues/%2F/amq.delayed.mine/silences/discarding", "{}", "owner"));
+        expect(401, node.ask("PUT", "/queues/%2F/amq.delayed.theirs/silences/discarding", "{}", "owner"));
     }
 }

@@ -35,7 +35,7 @@ final class LeaderComponents {
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
         deadLetters = new PendingDeadLetters(deps, readySet, settleBatch, deliveryCounter, settings, scheduleTurn);
         deadLetters.resumeAll();
-        remover = new MessageRemover(deps, readySet, deadLetters, settings, scheduleTurn);
+        remover = new MessageRemover(deps, readySet, deadLetters, ledger, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
         retries = new RetryScheduler(deps, readySet, deadLetters, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry(settings.isSingleActive());

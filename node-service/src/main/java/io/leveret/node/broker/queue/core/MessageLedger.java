@@ -11,6 +11,8 @@ import io.leveret.node.broker.discard.OutcomeRecorder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.runtime.Cancellable;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts how messages enter and leave a queue under one leader, and samples those that it discards. Nothing is
  * replicated, so each leader starts from the length that it finds. Owned by the queue's executor. Counters and meters
- * are allocated on first use.
+ * are allocated on first use, and the meters are released once they have nothing to report.
  */
 public final class MessageLedger {
     private static final MessageOutcome[] OUTCOMES = MessageOutcome.values();
+    private static final long[] NO_COUNTS = {};
+    private static final long RELEASE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final LeaderDependencies deps;
     private final long sinceMillis;
@@ -37,8 +41,15 @@ public final class MessageLedger {
     private boolean isSinceCreation;
     private long receivedCount;
     private long recoveredCount;
-    private long @Nullable [] counts;
+    private boolean hasAppliedOwnTtl;
+    private boolean hasAppliedQueueTtl;
+
+    /** A bit for the ordinal of each outcome that has occurred. Only these have an element in {@link #counts}. */
+    private int countedOutcomes;
+
+    private long[] counts = NO_COUNTS;
     private List<DiscardMeter> meters = List.of();
+    private @Nullable Cancellable releaseTimer;
 
     MessageLedger(LeaderDependencies deps, QueueSettings settings) {
         this.deps = deps;
@@ -65,15 +76,43 @@ public final class MessageLedger {
         recoveredCount++;
     }
 
-    /** Counts messages that have left the queue, or publishes that it has declined. */
-    public void add(MessageOutcome outcome, long count) {
-        if (counts == null) {
-            counts = new long[OUTCOMES.length];
+    /** Called when a new message gets a deadline, from its own TTL or else from the queue's. */
+    void onTtlApplied(boolean isOwn) {
+        hasAppliedOwnTtl |= isOwn;
+        hasAppliedQueueTtl |= !isOwn;
+    }
+
+    /** Counts messages that the replication protocol has removed. Discarded ones can no longer be read for a sample. */
+    public void onRemoved(MessageOutcome outcome, long count) {
+        add(outcome, count);
+        if (outcome.category() == MessageOutcome.Category.DISCARDED) {
+            for (long i = 0; i < count; i++) {
+                meter(outcome).mark(now(), periodMillis());
+            }
         }
-        counts[outcome.ordinal()] += count;
+    }
+
+    /** Counts messages that have left the queue, or publishes that it has declined. */
+    void add(MessageOutcome outcome, long count) {
+        int slot = slotOf(outcome);
+        if (!isCounted(outcome)) {
+            countedOutcomes |= 1 << outcome.ordinal();
+            counts = Arrays.copyOf(counts, counts.length + 1);
+            System.arraycopy(counts, slot, counts, slot + 1, counts.length - slot - 1);
+            counts[slot] = 0;
+        }
+        counts[slot] += count;
         if (recorder != null) {
             recorder.addToTotal(outcome, count);
         }
+    }
+
+    private boolean isCounted(MessageOutcome outcome) {
+        return (countedOutcomes & (1 << outcome.ordinal())) != 0;
+    }
+
+    private int slotOf(MessageOutcome outcome) {
+        return Integer.bitCount(countedOutcomes & ((1 << outcome.ordinal()) - 1));
     }
 
     /** Counts and samples a publish that the queue does not accept. */
@@ -106,9 +145,17 @@ public final class MessageLedger {
 
     private void sample(
             DiscardMeter meter, @Nullable Message message, @Nullable PolicyKey key, @Nullable String target) {
-        if (recorder != null) {
-            meter.onSampled(recorder.sample(meter.reason(), message, key, target));
+        if (recorder == null) {
+            return;
         }
+        DiscardCause cause;
+        if (message == null && key == PolicyKey.MESSAGE_TTL && hasAppliedOwnTtl) {
+            // If both kinds of TTL are in use, only the message could tell which one has ended.
+            cause = hasAppliedQueueTtl ? null : DiscardCause.ofExpiration(null);
+        } else {
+            cause = key == null ? null : recorder.findCause(key, message);
+        }
+        meter.onSampled(recorder.sample(meter.reason(), message, cause, target));
     }
 
     private @Nullable PolicyKey responsibleKey(MessageOutcome reason) {
@@ -140,7 +187,24 @@ public final class MessageLedger {
         }
         DiscardMeter meter = new DiscardMeter(reason);
         meters = Stream.concat(meters.stream(), Stream.of(meter)).toList();
+        scheduleRelease();
         return meter;
+    }
+
+    private void scheduleRelease() {
+        if (releaseTimer == null && recorder != null) {
+            releaseTimer = deps.executor().schedule(this::releaseMetersIfIdle, RELEASE_INTERVAL_NANOS);
+        }
+    }
+
+    private void releaseMetersIfIdle() {
+        releaseTimer = null;
+        if (!recentDiscards().isEmpty()) {
+            scheduleRelease();
+        } else if (recorder != null) {
+            meters = List.of();
+            recorder.clearCache();
+        }
     }
 
     private long now() {
@@ -167,15 +231,30 @@ public final class MessageLedger {
         return recorder == null ? List.of() : recorder.samples();
     }
 
-    /** Returns the counters. A message whose removal has yet to be logged counts as being in the queue. */
+    /** Returns the counters without causes. A message whose removal has yet to be logged counts as being in the queue. */
     public QueueOutcomes outcomes() {
-        Map<String, DiscardCause> causes = meters.isEmpty() ? Map.of() : new TreeMap<>();
+        return toOutcomes(Map.of());
+    }
+
+    /** Returns the counters with the latest known cause of each reason, from its meter or else from the samples. */
+    public QueueOutcomes outcomesWithCauses() {
+        Map<String, DiscardCause> causes = new TreeMap<>();
+        for (DiscardView sample : samples()) {
+            DiscardCause cause = sample.cause();
+            if (cause != null) {
+                causes.putIfAbsent(sample.reason(), cause.withoutMessageContent());
+            }
+        }
         for (DiscardMeter meter : meters) {
             DiscardCause cause = meter.cause();
             if (cause != null) {
                 causes.put(meter.reason().word(), cause);
             }
         }
+        return toOutcomes(causes);
+    }
+
+    private QueueOutcomes toOutcomes(Map<String, DiscardCause> causes) {
         return new QueueOutcomes(
                 sinceMillis,
                 isSinceCreation,
@@ -190,19 +269,22 @@ public final class MessageLedger {
     }
 
     private Map<String, Long> countsOf(MessageOutcome.Category category) {
-        if (counts == null) {
+        if (countedOutcomes == 0) {
             return Map.of();
         }
         Map<String, Long> result = new LinkedHashMap<>();
         for (MessageOutcome outcome : OUTCOMES) {
-            if (outcome.category() == category && counts[outcome.ordinal()] > 0) {
-                result.put(outcome.word(), counts[outcome.ordinal()]);
+            if (outcome.category() == category && isCounted(outcome) && counts[slotOf(outcome)] > 0) {
+                result.put(outcome.word(), counts[slotOf(outcome)]);
             }
         }
         return result;
     }
 
     void close() {
+        if (releaseTimer != null) {
+            releaseTimer.cancel();
+        }
         if (recorder != null) {
             recorder.close();
             recorder = null;

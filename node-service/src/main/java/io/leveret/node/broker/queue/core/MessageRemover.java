@@ -29,6 +29,7 @@ final class MessageRemover {
     private final ReadySet readySet;
 
     private final PendingDeadLetters deadLetters;
+    private final MessageLedger ledger;
     private final WakeupTimer timer;
     /** The messages up to this id have had a delivery attempt. */
     private final MessageCursor lastAttempted = new MessageCursor();
@@ -42,6 +43,7 @@ final class MessageRemover {
             LeaderDependencies deps,
             ReadySet readySet,
             PendingDeadLetters deadLetters,
+            MessageLedger ledger,
             QueueSettings settings,
             Runnable scheduleTurn) {
         this.clock = deps.clock();
@@ -50,6 +52,7 @@ final class MessageRemover {
         this.readySet = readySet;
 
         this.deadLetters = deadLetters;
+        this.ledger = ledger;
         this.settings = settings;
         this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
     }
@@ -68,6 +71,9 @@ final class MessageRemover {
         long ttl = settings.messageTtlMillis();
         if (hasProperty(message, Property.EXPIRATION)) {
             ttl = Math.min(ttl, Expiration.millis(MessageProperties.of(message)));
+        }
+        if (ttl != QueueSettings.UNLIMITED) {
+            ledger.onTtlApplied(ttl < settings.messageTtlMillis());
         }
         return deadlineAfter(ttl);
     }

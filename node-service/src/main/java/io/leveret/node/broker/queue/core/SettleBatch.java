@@ -4,6 +4,7 @@ import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ final class SettleBatch {
     private final LiveMessages live;
     private final MessageLedger ledger;
     /** Each builder is created on first use, because most queues see only one or two outcomes. */
-    private final @Nullable IdRangeSetBuilder[] idsByOutcome = new IdRangeSetBuilder[OUTCOMES.length];
+    private @Nullable IdRangeSetBuilder[] idsByOutcome = new IdRangeSetBuilder[0];
 
     /** A bit for the ordinal of each outcome that has batched ids. */
     private int pendingOutcomes;
@@ -48,6 +49,9 @@ final class SettleBatch {
     }
 
     private IdRangeSetBuilder builder(MessageOutcome outcome) {
+        if (outcome.ordinal() >= idsByOutcome.length) {
+            idsByOutcome = Arrays.copyOf(idsByOutcome, outcome.ordinal() + 1);
+        }
         IdRangeSetBuilder builder = idsByOutcome[outcome.ordinal()];
         if (builder == null) {
             builder = new IdRangeSetBuilder();

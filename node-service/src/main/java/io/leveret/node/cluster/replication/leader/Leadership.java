@@ -604,7 +604,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void onRemoved(MessageOutcome outcome, long count) {
-        queue.ledger().add(outcome, count);
+        queue.ledger().onRemoved(outcome, count);
     }
 
     @Override

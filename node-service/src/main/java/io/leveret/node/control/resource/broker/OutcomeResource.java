@@ -54,7 +54,7 @@ public final class OutcomeResource {
     public void addTo(Routes routes) {
         routes.add(
                         QueueOperations.OUTCOMES,
-                        request -> readLedger(request, QueueOperations.OUTCOMES, MessageLedger::outcomes))
+                        request -> readLedger(request, QueueOperations.OUTCOMES, MessageLedger::outcomesWithCauses))
                 .add(QueueOperations.DISCARDS, this::queueDiscards)
                 .add(
                         ExchangeOperations.OUTCOMES,
