@@ -118,7 +118,8 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
                                 + " are unknown.");
         return new OutcomePanel(
                 summary,
-                since(counts.sinceMillis()) + ", the latest start of a node. Earlier messages may be missing.",
+                since(counts.sinceMillis()) + ", the latest start of a node. Earlier messages may be missing."
+                        + " Dead letters are counted by the queue that they leave.",
                 rows,
                 samples);
     }
