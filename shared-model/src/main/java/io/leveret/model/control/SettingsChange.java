@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param vhost the vhost of the group
  * @param kind {@code queue} or {@code exchange}
  * @param effect {@code lost}, {@code changed} or {@code gained} for keys, or {@code unroutable} if dead letters would
- *     reach no other queue
+ *     reach no other queue, or an alternate exchange leads to none
  * @param count the number of queues or exchanges in the group
  * @param names the first ten of their names
  * @param keys the keys that change; empty if the effect is {@code unroutable}

@@ -46,6 +46,7 @@ public final class BoundedPattern {
     private final String literal;
 
     private final boolean isAnchored;
+    private final boolean isLiteral;
 
     /** The RE2 fallback, created lazily because few expressions ever need it. */
     private volatile @Nullable LinearPattern fallback;
@@ -58,6 +59,8 @@ public final class BoundedPattern {
         this.literal = !pattern.pattern().contains("|") && leading.lookingAt()
                 ? leading.group(1).replace("\\", "")
                 : "";
+        this.isLiteral =
+                !literal.isEmpty() && leading.end() == pattern.pattern().length();
         this.isAnchored = pattern.pattern().startsWith("^");
     }
 
@@ -91,6 +94,9 @@ public final class BoundedPattern {
     public Optional<Boolean> search(String text) {
         if (isAnchored ? !text.startsWith(literal) : !text.contains(literal)) {
             return NOT_FOUND;
+        }
+        if (isLiteral) {
+            return FOUND;
         }
         try {
             return pattern.matcher(new ReadLimitedCharSequence(text, maxReads)).find() ? FOUND : NOT_FOUND;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,8 +90,7 @@ public final class PolicyMatcher {
 
     /** Like {@link #forQueue(QueueDefinition)}, but with a quorum queue's current size instead of its declared one. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
-        QuorumGroup group = image.quorumGroup(queue.name());
-        return group == null ? forQueue(queue) : group.applyTo(forQueue(queue));
+        return forQueue(queue).withQuorumGroup(image, queue);
     }
 
     /** Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues. */
@@ -159,7 +159,7 @@ public final class PolicyMatcher {
         for (Compiled compiled : sorted) {
             if (compiled.mayMatch(bigrams) && filter.test(compiled) && matches(compiled, name)) {
                 stack.add(compiled.policy);
-                if (!PolicyInheritance.inherits(compiled.policy.definition())) {
+                if (!compiled.inherits) {
                     break;
                 }
             }
@@ -206,7 +206,8 @@ public final class PolicyMatcher {
                         bigramMask(pattern.requiredText()),
                         Arrays.stream(QueueType.values())
                                 .filter(type -> type.accepts(policy))
-                                .collect(Collectors.toUnmodifiableSet()),
+                                .collect(Collectors.toCollection(() -> EnumSet.noneOf(QueueType.class))),
+                        PolicyInheritance.inherits(policy.definition()),
                         new AtomicBoolean());
                 int index = Collections.binarySearch(
                         sorted, compiled, Comparator.comparing(Compiled::policy, PolicyInheritance.PRECEDENCE));
@@ -233,6 +234,7 @@ public final class PolicyMatcher {
             BoundedPattern pattern,
             long requiredBigrams,
             Set<QueueType> queueTypes,
+            boolean inherits,
             AtomicBoolean hasWarned) {
         boolean mayMatch(long bigrams) {
             return (requiredBigrams & ~bigrams) == 0;

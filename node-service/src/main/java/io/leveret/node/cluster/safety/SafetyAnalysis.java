@@ -43,6 +43,11 @@ public final class SafetyAnalysis {
         return new QueueCondition(loads, definition, policy(definition), queue);
     }
 
+    /** Like {@link #conditionOf(QueuePlacement)}, for a queue that the caller has already matched. */
+    public QueueCondition conditionOf(QueuePlacement queue, QueueDefinition definition, EffectivePolicy matched) {
+        return new QueueCondition(loads, definition, matched.withQuorumGroup(image.definitions(), definition), queue);
+    }
+
     public EffectivePolicy policy(QueueDefinition queue) {
         return policies.forQueue(image.definitions(), queue);
     }

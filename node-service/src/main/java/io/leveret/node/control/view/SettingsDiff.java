@@ -42,6 +42,11 @@ public final class SettingsDiff {
     /** Compares by identity, because queues with equal inputs share a list, which is expensive to hash. */
     private final IdentityHashMap<List<KeyChange>, Integer> countsByRiskyKeys = new IdentityHashMap<>();
 
+    private final List<PolicyChange> policyChanges = new ArrayList<>();
+
+    /** A queue whose effective policy changes. A quorum queue's mirroring has its declared size. */
+    public record PolicyChange(QueueDefinition queue, EffectivePolicy before, EffectivePolicy after) {}
+
     /** Everything that determines a queue's settings. Queues with equal inputs are compared only once. */
     private record Inputs(QueueType type, Map<String, Object> arguments, EffectivePolicy policy) {
         Inputs(QueueDefinition queue, EffectivePolicy policy) {
@@ -102,6 +107,11 @@ public final class SettingsDiff {
                 .toList();
     }
 
+    /** Returns the existing queues whose effective policy changes, ordered by name. */
+    public List<PolicyChange> policyChanges() {
+        return policyChanges;
+    }
+
     /** Counts the queues and exchanges with a risky change that matches the filter. */
     public int countAtRisk(Predicate<KeyChange> filter) {
         return countsByRiskyKeys.entrySet().stream()
@@ -135,6 +145,9 @@ public final class SettingsDiff {
             QueueDefinition old = existing == null ? queue : existing;
             EffectivePolicy policy = newPolicies.forQueue(queue);
             EffectivePolicy oldPolicy = existing == null ? policy : oldPolicies.forQueue(old);
+            if (!policy.equals(oldPolicy)) {
+                policyChanges.add(new PolicyChange(queue, oldPolicy, policy));
+            }
             Comparison comparison = comparisons.computeIfAbsent(
                     List.of(new Inputs(old, oldPolicy), new Inputs(queue, policy)),
                     inputs -> compare(

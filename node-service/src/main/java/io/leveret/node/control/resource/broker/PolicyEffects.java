@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,14 @@ final class PolicyEffects {
         }
     }
 
-    private record Change(QueueCondition current, QueueCondition next) {}
+    private record Change(QueueCondition current, QueueCondition next) {
+        /** A healthy queue that keeps its mirroring has nothing to report, and needs no request for its size. */
+        boolean needsForecast() {
+            return !Objects.equals(current.policy().mirroring(), next.policy().mirroring())
+                    || current.isUnprotected()
+                    || current.hasUnsynchronisedMirror();
+        }
+    }
 
     /** Previews a policy change from the cluster metadata before and after it. {@code usage} describes that policy. */
     static PolicyPreview of(
@@ -96,11 +104,19 @@ final class PolicyEffects {
         VhostName vhost = new VhostName(usage.vhost());
         SafetyAnalysis current = new SafetyAnalysis(before);
         SafetyAnalysis next = new SafetyAnalysis(after);
-        List<Change> changed = after.placements(vhost).stream()
-                .map(queue -> new Change(current.conditionOf(queue), next.conditionOf(queue)))
-                .filter(change ->
-                        !change.current().policy().equals(change.next().policy()))
-                .toList();
+        List<Change> changed = new ArrayList<>();
+        for (SettingsDiff.PolicyChange policies : diff.policyChanges()) {
+            QueuePlacement placement = after.placement(policies.queue().name());
+            if (placement == null) {
+                continue;
+            }
+            Change change = new Change(
+                    current.conditionOf(placement, policies.queue(), policies.before()),
+                    next.conditionOf(placement, policies.queue(), policies.after()));
+            if (change.needsForecast()) {
+                changed.add(change);
+            }
+        }
         QueueSizes sizes = QueueSizes.read(
                 cluster,
                 vhost,
