@@ -192,7 +192,7 @@ class HostileInputIT {
             }
             for (String value : some(VALUES)) {
                 // A queue or exchange that exists would refuse any other arguments.
-                boolean isDeclared = example.path.matches("/api/(queues|exchanges)/.*}");
+                boolean isDeclared = example.path.matches("/api/(queues|exchanges)/.*name}");
                 String target = filled(example.path) + (isDeclared ? places + "." + VALUES.indexOf(value) : "");
                 send(example.method, target, body.toString().replace("\"WRONG\"", value));
             }
@@ -226,8 +226,9 @@ class HostileInputIT {
     }
 
     private static String filled(String path) {
+        String diagnosis = path.startsWith("/api/exchanges") ? "unroutable" : "growing";
         return VARIABLE.matcher(path).replaceAll(variable -> switch (variable.group()) {
-            case "{kind}" -> "q";
+            case "{kind}" -> path.contains("/silences/") ? diagnosis : "q";
             case "{limit}" -> "max-connections";
             case "{component}" -> "federation-upstream";
             case "{check}" -> "alarms";
