@@ -127,14 +127,21 @@ class MessageActionPages {
         return "redirect:" + reviewPath(in, name, move);
     }
 
-    /** Returns the request that the dry run stands for, limited to the number of messages that the user has seen. */
+    /** Returns the request that the dry run stands for, which excludes messages that arrived after it. */
     private static MoveRequest toConfirmed(MoveView dryRun, @Nullable Integer rate) {
         MoveRequest request = dryRun.request();
         Integer count = request.filter() == null
                 ? request.count()
                 : Integer.valueOf((int) Math.min(dryRun.moved(), Integer.MAX_VALUE));
         return new MoveRequest(
-                request.action(), request.destination(), count, request.ids(), request.filter(), rate, false);
+                request.action(),
+                request.destination(),
+                count,
+                request.ids(),
+                request.filter(),
+                rate,
+                false,
+                request.lastId());
     }
 
     private @Nullable MoveView findDryRun(String vhost, String queue, String id) {

@@ -85,7 +85,8 @@ class MessageApi {
                 fields.has("ids") ? fields.stringList("ids") : null,
                 fields.has("filter") ? MessageFilter.of(fields.object("filter")) : null,
                 fields.has("rate") ? Integer.valueOf(fields.integer("rate", 0)) : null,
-                fields.bool("dry_run", false) || isDryRun);
+                fields.bool("dry_run", false) || isDryRun,
+                fields.has("last_id") ? fields.text("last_id", "") : null);
     }
 
     private static <T> T parse(Supplier<T> parser) {

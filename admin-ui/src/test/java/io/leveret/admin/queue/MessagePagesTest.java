@@ -194,7 +194,7 @@ class MessagePagesTest extends AdminTest {
     @Test
     void onlyACompleteDryRunCanBeConfirmedAndItLimitsTheCount() throws Exception {
         MoveRequest dryRun = new MoveRequest(
-                MoveRequest.DELETE, null, null, null, MessageFilter.of(Map.of("text", "a")), null, true);
+                MoveRequest.DELETE, null, null, null, MessageFilter.of(Map.of("text", "a")), null, true, "1-1-900");
         long now = System.currentTimeMillis();
         Function<String, MoveView> view = state ->
                 new MoveView("d1", "rabbit1@localhost", dryRun, now, state, null, 900, 12, Map.of(), Map.of(), 400L);
@@ -213,7 +213,8 @@ class MessagePagesTest extends AdminTest {
                 .singleElement()
                 .extracting(FakeNode.Received::body)
                 .asString()
-                .contains("\"count\":12", "\"rate\":5", "\"text\":\"a\"", "\"dry_run\":false");
+                .contains(
+                        "\"count\":12", "\"rate\":5", "\"text\":\"a\"", "\"dry_run\":false", "\"last_id\":\"1-1-900\"");
 
         MoveRequest requeue = new MoveRequest(MoveRequest.REQUEUE, null, null);
         MoveView later = new MoveView(

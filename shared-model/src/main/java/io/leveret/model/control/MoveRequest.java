@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter selects the messages by their content or state
  * @param rate the maximum number of messages per second
  * @param isDryRun whether the move only counts what it would do
+ * @param lastId the id of the newest message that the filter may select. A dry run reports it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MoveRequest(
@@ -26,7 +27,8 @@ public record MoveRequest(
         @Nullable List<String> ids,
         @Nullable MessageFilter filter,
         @Nullable Integer rate,
-        @JsonProperty("dry_run") boolean isDryRun) {
+        @JsonProperty("dry_run") boolean isDryRun,
+        @JsonProperty("last_id") @Nullable String lastId) {
     /** Moves the messages to the destination unchanged. */
     public static final String MOVE = "move";
     /** Dead-letters the messages with an {@code x-death} entry, to the destination if given or else the queue's DLX. */
@@ -39,13 +41,29 @@ public record MoveRequest(
     public static final List<String> ACTIONS = List.of(MOVE, DEAD_LETTER, REQUEUE, DELETE);
     public static final int MAX_IDS = 1_000;
 
-    private static final List<String> EXTENDED_FIELDS = List.of("ids", "filter", "rate", "dry_run");
+    private static final List<String> EXTENDED_FIELDS = List.of("ids", "filter", "rate", "dry_run", "last_id");
     private static final List<String> FIELDS =
-            List.of("action", "destination", "count", "ids", "filter", "rate", "dry_run");
+            List.of("action", "destination", "count", "ids", "filter", "rate", "dry_run", "last_id");
 
     /** Creates a request for the ready messages. */
     public MoveRequest(String action, @Nullable String destination, @Nullable Integer count) {
         this(action, destination, count, null, null, null, false);
+    }
+
+    /** Creates a request whose filter covers all messages that the queue has when the move starts. */
+    public MoveRequest(
+            String action,
+            @Nullable String destination,
+            @Nullable Integer count,
+            @Nullable List<String> ids,
+            @Nullable MessageFilter filter,
+            @Nullable Integer rate,
+            boolean isDryRun) {
+        this(action, destination, count, ids, filter, rate, isDryRun, null);
+    }
+
+    public MoveRequest withLastId(String id) {
+        return new MoveRequest(action, destination, count, ids, filter, rate, isDryRun, id);
     }
 
     /**

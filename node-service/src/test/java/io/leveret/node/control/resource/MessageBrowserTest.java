@@ -98,6 +98,21 @@ class MessageBrowserTest {
     }
 
     @Test
+    void lastIdOfDryRunExcludesLaterMatches() throws Exception {
+        String deletion = "{'action':'delete','filter':{'state':'ready'},";
+        assertThat(move(deletion + "'dry_run':true}").moved()).isZero();
+        publish("q", 2);
+        String lastId =
+                "'last_id':'" + move(deletion + "'dry_run':true}").request().lastId() + "'}";
+        channel.basicGet("q", true);
+        publish("q", 3);
+
+        expect(400, start("{'action':'delete','count':2," + lastId));
+        assertThat(move(deletion + "'count':2," + lastId).moved()).isEqualTo(1);
+        assertThat(drain("q")).isEqualTo(numbers(0, 3));
+    }
+
+    @Test
     void browsingAndDryRunsChangeNoFlagCountOrOrder() throws Exception {
         declare("q", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0));
         publish("q", 600);

@@ -43,6 +43,7 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,8 @@ public final class MoveResource {
             return "the rate must be 1 or more messages per second. Leave it out for no limit";
         } else if (ids != null && (ids.isEmpty() || ids.size() > MoveRequest.MAX_IDS)) {
             return "ids must have 1 to " + MoveRequest.MAX_IDS + " elements. Use a filter for more";
+        } else if (spec.lastId() != null && (filter == null || ids != null)) {
+            return "last_id limits a filter. Add one, and leave out ids";
         } else if (filter != null && filter.isEmpty()) {
             return "the filter has no condition. Leave it out to move all ready messages";
         }
@@ -214,14 +217,15 @@ public final class MoveResource {
         return QueueSettings.of(queue.arguments(), policy.definition()).hasDeadLetterExchange();
     }
 
-    private HandlerResponse startLocally(QueuePlacement queue, MoveRequest spec, @Nullable Login author) {
+    private HandlerResponse startLocally(QueuePlacement queue, MoveRequest requested, @Nullable Login author) {
         PermissionChecker permissions = author == null
                 ? resources.permissionsOf(null)
                 : authenticator.get().checkerFor(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NO_OWNER));
+        MoveRequest spec = withLastId(requested, queue);
         MoveSubject subject =
-                spec.isSelective() || spec.isDryRun() ? select(source, queue, spec.ids()) : backlog(source, queue);
+                spec.isSelective() || spec.isDryRun() ? select(source, queue, spec) : backlog(source, queue);
         SerialExecutor loop = Objects.requireNonNullElse(leaders.get().eventLoop(queue), executor.get());
         try {
             MoveView move = moveManager
@@ -231,6 +235,16 @@ public final class MoveResource {
         } catch (BrokerException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Records where a dry run's filter ends, so that its confirmation can exclude later messages. */
+    private MoveRequest withLastId(MoveRequest spec, QueuePlacement queue) {
+        if (!spec.isDryRun() || spec.filter() == null || spec.ids() != null || spec.lastId() != null) {
+            return spec;
+        }
+        MessageId lastId = MessageScan.await(leaders.get().reader(queue).list(Range.ALL, 0))
+                .until();
+        return spec.withLastId(new MessageIdFormat(queue.incarnation()).format(lastId));
     }
 
     /** Limits a move from the head of the queue to the messages that it has now. */
@@ -245,15 +259,19 @@ public final class MoveResource {
     }
 
     /** Limits a move to the given ids, or to the messages that the queue has now. */
-    private MoveSubject select(QueueHandle source, QueuePlacement queue, @Nullable List<String> ids) {
+    private MoveSubject select(QueueHandle source, QueuePlacement queue, MoveRequest spec) {
         QueueReader reader = leaders.get().reader(queue);
         MessageTaker taker = leaders.get().taker(queue);
+        MessageIdFormat format = new MessageIdFormat(queue.incarnation());
+        List<String> ids = spec.ids();
+        String lastId = spec.lastId();
         if (ids == null) {
             QueueReader.Slice start = MessageScan.await(reader.list(Range.ALL, 0));
+            MessageId until =
+                    lastId == null ? start.until() : Collections.min(List.of(start.until(), format.parse(lastId)));
             return MoveSubject.of(
-                    source, start.total(), new MoveSubject.Selection(reader, taker, Range.ALL.after(start)));
+                    source, start.total(), new MoveSubject.Selection(reader, taker, new Range(null, 0, until, null)));
         }
-        MessageIdFormat format = new MessageIdFormat(queue.incarnation());
         NavigableSet<MessageId> parsed = new TreeSet<>();
         ids.forEach(id -> parsed.add(format.parse(String.valueOf(id))));
         return MoveSubject.of(
