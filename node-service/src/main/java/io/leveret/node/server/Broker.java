@@ -37,6 +37,7 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.coordination.EarlyFailoverMonitor;
 import io.leveret.node.server.coordination.FailureDetector;
+import io.leveret.node.server.coordination.PartitionHealer;
 import io.leveret.node.server.coordination.PauseExpiryMonitor;
 import io.leveret.node.server.lifecycle.ClusterConnector;
 import io.leveret.node.server.lifecycle.ClusterLeave;
@@ -123,6 +124,7 @@ final class Broker implements MemberCommands.OpenBroker {
     final DiskStallDetector stallDetector;
     private final DiskStallHandler stallHandler;
     private final BrokerComponents components;
+    private final PartitionHealer healer;
     private final NodeIdentity identity;
     private final EventLoops loops;
     private final MajorityFinder majorityFinder;
@@ -194,6 +196,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     settings.amqp(identity, handshakePool),
                     resources,
                     faultHandler);
+            healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
             serveStomp(handshakePool);
             stallHandler = new DiskStallHandler(store, components.alarms);
             if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
@@ -396,6 +399,7 @@ final class Broker implements MemberCommands.OpenBroker {
                 replicas::requestMove));
         components.planner.setController(placement);
         placement.start();
+        healer.start(placement);
         EarlyFailoverMonitor.start(
                 store, transport, loops.next(), config.failover().leaderSilence());
         PlacementSyncTrigger.start(store, loops.next(), replicas::synchronise);

@@ -114,6 +114,7 @@ final class BrokerComponents {
     final ClusterAlarms alarms;
     final BrokerEvents events;
     final Timeline timeline;
+    final LinkMonitor peerLinks;
     final BridgeManager bridges;
     final ReplicationLinks links;
     final ClusterPairManager pairManager;
@@ -124,7 +125,6 @@ final class BrokerComponents {
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
-    private final LinkMonitor peerLinks;
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 

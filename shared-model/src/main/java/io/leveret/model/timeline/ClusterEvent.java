@@ -25,7 +25,8 @@ public enum ClusterEvent {
     SYNC(Severity.INFO, "mirrors on %s"),
     MERGE(Severity.INFO, "merge from %s"),
     EVICTION(Severity.WARNING, "eviction of the mirrors on %s"),
-    LOSS(Severity.ERROR, "loss of the replicas on %s");
+    LOSS(Severity.ERROR, "loss of the replicas on %s"),
+    PARTITIONED(Severity.ERROR, "node %s has a broken link");
 
     /** The reason of a {@link #DOWN} that is not a failure. */
     public static final String PLANNED_STOP = "It stopped as planned.";

@@ -6,7 +6,7 @@ public record BrokenLink(String node, String peer, String cause) {
     public static final String LINK_DOWN = "their link is down, or keeps breaking";
 
     public static final String ADVICE =
-            "Repair the network between them, or stop one of the two. Until then, stop no other node.";
+            "Repair the network between them, or stop one of the two if queues stay blocked. Until then, stop no other node.";
 
     /** Creates a link with the node names sorted, so that both nodes report the same value. */
     public static BrokenLink between(String first, String second, String cause) {

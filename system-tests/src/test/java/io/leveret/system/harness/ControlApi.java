@@ -54,4 +54,14 @@ public final class ControlApi {
         }
         return new BrokerCluster.Answer(response.status(), text);
     }
+
+    /** Returns the Raft leader as the given node sees it, or zero if there is none. */
+    public int raftLeader(int asked) throws IOException, InterruptedException {
+        return get(asked, "/nodes")
+                .valueStream()
+                .filter(node -> node.path("raft_leader").asBoolean())
+                .mapToInt(node -> Cluster.number(node.path("name").asString()))
+                .findFirst()
+                .orElse(0);
+    }
 }

@@ -48,7 +48,7 @@ class PartialPartitionIT {
             cluster.launch(node);
         }
         NODES.forEach(cluster::awaitUsable);
-        middle = await().until(this::raftLeader, NODES::contains);
+        middle = await().until(() -> api.raftLeader(1), NODES::contains);
         left = lab.others(middle)[0];
         right = lab.others(middle)[1];
         api.send(
@@ -75,6 +75,7 @@ class PartialPartitionIT {
     @ParameterizedTest(name = "one-way: {0}")
     @ValueSource(booleans = {false, true})
     void everyNodeReportsTheBrokenLink(boolean isOneWay) throws Exception {
+        removeMirrorsFromMiddleNode();
         try (Connection connection = cluster.connect(right)) {
             Channel publisher = connection.createChannel();
             publisher.confirmSelect();
@@ -104,6 +105,22 @@ class PartialPartitionIT {
         lab.join();
 
         awaitHealthy();
+    }
+
+    /** Keeps the leaders at both ends of the link from moving. {@link PartitionHealingIT} covers those that can. */
+    private void removeMirrorsFromMiddleNode() throws Exception {
+        api.send(
+                middle,
+                "PUT",
+                "/policies/%2F/ends",
+                "{'pattern':'%s|%s','priority':1,'definition':{'ha-mode':'nodes','ha-params':['%s','%s'],'ha-sync-mode':'automatic'}}"
+                        .formatted(queueOn(left), queueOn(right), Cluster.name(left), Cluster.name(right)));
+        for (int node : List.of(left, right)) {
+            await().until(() -> api.get(middle, "/queues/%2F/" + queueOn(node))
+                            .path("slave_nodes")
+                            .size()
+                    == 1);
+        }
     }
 
     private void assertBrokenLinkIsReportedBy(int asked) throws Exception {
@@ -198,16 +215,6 @@ class PartialPartitionIT {
 
     private static String queueOn(int node) {
         return "on" + node;
-    }
-
-    /** Zero if there is none. */
-    private int raftLeader() throws Exception {
-        return api.get(1, "/nodes")
-                .valueStream()
-                .filter(node -> node.path("raft_leader").asBoolean())
-                .mapToInt(node -> Cluster.number(node.path("name").asString()))
-                .findFirst()
-                .orElse(0);
     }
 
     private String linkPort(int node) throws Exception {

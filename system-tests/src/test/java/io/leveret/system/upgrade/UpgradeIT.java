@@ -45,6 +45,7 @@ class UpgradeIT {
             "binary_routing_keys",
             "delivery_count_mode",
             "diagnosis_silences",
+            "link_reports",
             "pending_dead_letters",
             "policy_batches",
             "policy_inheritance",

@@ -92,6 +92,9 @@ public enum Feature {
     /** An older node cannot decode silences and consumer histories. */
     DIAGNOSIS_SILENCES("Silence diagnoses, and remember which queues have had consumers"),
 
+    /** An older node closes the inter-node link when it receives a request for a link report. */
+    LINK_REPORTS("Move leaders away from a broken link"),
+
     /** An older node cannot store a pause, and would continue to deliver. */
     QUEUE_PAUSE("Pause and resume the deliveries of a queue"),
     /** An older node cannot decode the state of a queue that has pending dead letters but no reservation. */

@@ -32,7 +32,9 @@ public enum PeerServiceId {
     /** Forwards a passive cluster's replication requests to the node that leads the queue. */
     COPIES(14),
     /** Renews and releases the leases that let a node route publishes. Requires the routing_lease feature flag. */
-    ROUTING_LEASE(15);
+    ROUTING_LEASE(15),
+    /** Asks a node which of its links work. Requires the link_reports feature flag. */
+    LINK_REPORTS(16);
 
     private final int number;
 

@@ -105,8 +105,8 @@ public final class LeaderBalancer {
 
     private static List<NodeName> eligibleTargets(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
-        return PlacementPlanner.desiredPlacement(loads, queue, leader, policy).nodes().stream()
-                .filter(node -> !node.equals(leader) && queue.isInSync(node) && !loads.isDraining(node))
+        return PlacementPlanner.eligibleLeaders(
+                        loads, queue, PlacementPlanner.desiredPlacement(loads, queue, leader, policy))
                 .toList();
     }
 

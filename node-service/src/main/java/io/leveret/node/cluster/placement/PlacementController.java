@@ -103,6 +103,7 @@ public final class PlacementController implements AutoCloseable {
     private boolean isStarted;
     private boolean isLivenessCheckScheduled;
     private volatile boolean isClosed;
+    private volatile Reachability reachability = Reachability.UNKNOWN;
 
     /**
      * Creates a controller, which is inactive until {@link #start}. {@code mover} requests a planned move from a
@@ -120,7 +121,7 @@ public final class PlacementController implements AutoCloseable {
         this.clock = clock;
         this.settings = settings;
         this.mover = new LeaderMover(store, executor, clock, mover);
-        this.rebalancer = new Rebalancer(store, executor, this.mover);
+        this.rebalancer = new Rebalancer(store, executor, this.mover, new RebalancePlanner(this::reachability));
         this.detector = new NodeDownDetector(liveness, store, settings.unseenGrace());
         store.addListener(this::onMetadataChanged);
         liveness.addChangeListener(() -> executor.execute(this::checkLiveness));
@@ -171,10 +172,27 @@ public final class PlacementController implements AutoCloseable {
                 .toList();
         List<Move.Step> steps = LeaderBalancer.planMovesTo(
                 target,
-                new PlannedLoads(image),
+                new PlannedLoads(image, reachability),
                 placements,
                 placement -> matchers.mirroring(image.definitions(), placement.queue()));
         return mover.move(steps).thenApply(outcome -> steps.size());
+    }
+
+    /** Updates the state of the links, and checks all queues if leaders may have to move. Thread-safe. */
+    public void setReachability(Reachability current) {
+        executor.execute(() -> {
+            boolean hasChanged = !current.equals(reachability);
+            reachability = current;
+            if (hasChanged && current.isHealable()) {
+                startSweep();
+                schedulePass(0);
+            }
+        });
+    }
+
+    /** Returns the last known state of the links. Thread-safe. */
+    public Reachability reachability() {
+        return reachability;
     }
 
     /** Returns an error message for each queue that cannot be planned. Empty on Raft followers. Thread-safe. */
@@ -374,7 +392,7 @@ public final class PlacementController implements AutoCloseable {
 
         ProposalBatch(ClusterImage image) {
             this.image = image;
-            this.loads = new PlannedLoads(image);
+            this.loads = new PlannedLoads(image, reachability);
             inFlightSteps.forEach((incarnation, step) -> {
                 QueuePlacement placement = image.placement(incarnation);
                 if (placement != null) {

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a queue's desired placement, and the next safe step towards it. It depends only on the metadata and the
- * policy and keeps no state, so events between two steps need no special handling. The desired placement of an existing
- * queue is:
+ * Computes a queue's desired placement, and the next safe step towards it. It depends only on the metadata, the policy
+ * and the {@link Reachability}, and keeps no state, so events between two steps need no special handling. The desired
+ * placement of an existing queue is:
  *
  * <ul>
  * <li>no mirroring: the current leader, without mirrors;
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Missing replicas are added first. Surplus replicas are removed next: an in-sync one only while more than the
  * desired number are in sync, and a live one that has left the in-sync set only once all desired replicas are in sync.
- * Finally, the leader moves from an undesired or draining node to a desired in-sync mirror. No step is taken while the
- * queue has no leader or the leader may not commit yet, because an empty new replica could otherwise become the only
- * one left to promote. The exception is a queue that is
+ * Finally, the leader moves from an undesired or draining node to a desired in-sync mirror, and from a node with a
+ * broken link to one that all nodes reach. No step is taken while the queue has no leader or the leader may not commit
+ * yet, because an empty new replica could otherwise become the only one left to promote. The exception is a queue that is
  * {@linkplain QueuePlacement#isStuckLeaderless stuck without a leader}: a promotion is forced as soon as all its
  * replicas are live and can be compared.
  */
@@ -80,7 +80,28 @@ public final class PlacementPlanner {
             return new PlacementStep.Remove(removable);
         }
         NodeName newLeader = findBetterLeader(loads, leader, desired, queue.inSync());
+        if (newLeader == null && loads.reachability().isPartitioned(leader)) {
+            newLeader = findReachableLeader(loads, queue, desired);
+        }
         return newLeader == null ? null : new PlacementStep.Lead(newLeader);
+    }
+
+    /** Returns a mirror that all nodes reach, and from which no other rule would move the leader again, or null. */
+    private static @Nullable NodeName findReachableLeader(
+            PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
+        ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
+        return eligibleLeaders(loads, queue, desired)
+                .filter(loads.reachability().fullyConnected()::contains)
+                .filter(node -> move == null || !node.equals(move.from()))
+                .min(Comparator.comparingInt(loads::leaderCount))
+                .orElse(null);
+    }
+
+    /** Returns the mirrors that may take over from a leader which neither its policy nor a drain forces to move. */
+    static Stream<NodeName> eligibleLeaders(PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
+        return desired.nodes().stream()
+                .filter(node -> !queue.isLedBy(node) && queue.isInSync(node))
+                .filter(node -> !loads.isDraining(node) && !loads.reachability().isPartitioned(node));
     }
 
     /** Returns the queue's nodes once all new mirrors are in sync: the leader first, and nodes that are down last. */
@@ -292,10 +313,17 @@ public final class PlacementPlanner {
         }
         List<NodeName> synced = servingNodes.stream().filter(inSync::contains).toList();
         Stream<NodeName> candidates = synced.stream().filter(node -> !node.equals(leader) && !loads.isDraining(node));
+        Comparator<NodeName> partitionedLast = Comparator.comparing(loads.reachability()::isPartitioned);
         if (isLeaderDesired) {
             // The node is draining, so spread its leaders over the other nodes.
-            return candidates.min(Comparator.comparingInt(loads::leaderCount)).orElse(null);
+            return candidates
+                    .min(partitionedLast.thenComparingInt(loads::leaderCount))
+                    .orElse(null);
         }
-        return candidates.findFirst().or(() -> synced.stream().findFirst()).orElse(null);
+        return candidates
+                .sorted(partitionedLast)
+                .findFirst()
+                .or(() -> synced.stream().findFirst())
+                .orElse(null);
     }
 }

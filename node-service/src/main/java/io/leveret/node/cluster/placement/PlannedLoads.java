@@ -21,12 +21,18 @@ public final class PlannedLoads {
             .thenComparing(Comparator.naturalOrder());
 
     private final ClusterImage image;
+    private final Reachability reachability;
     private final List<NodeName> eligibleNodes;
     private final Map<NodeName, Integer> leaderDeltas = new HashMap<>();
     private final Map<NodeName, Integer> replicaDeltas = new HashMap<>();
 
     public PlannedLoads(ClusterImage image) {
+        this(image, Reachability.UNKNOWN);
+    }
+
+    PlannedLoads(ClusterImage image, Reachability reachability) {
         this.image = image;
+        this.reachability = reachability;
         this.eligibleNodes = image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
                 .map(ClusterNode::name)
@@ -35,6 +41,10 @@ public final class PlannedLoads {
 
     public ClusterImage image() {
         return image;
+    }
+
+    Reachability reachability() {
+        return reachability;
     }
 
     /** Returns the nodes that may hold replicas, sorted by name. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 /** Plans a rebalance for preview or execution: replica moves first, then leader moves. Thread-safe. */
 public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
+    private final Supplier<Reachability> reachability;
+
+    public RebalancePlanner(Supplier<Reachability> reachability) {
+        this.reachability = reachability;
+    }
 
     /** The moves of a rebalance, replicas first. {@code newLeaders} maps queue incarnations to their final leaders. */
     record Plan(
@@ -52,7 +58,7 @@ public final class RebalancePlanner {
     }
 
     Plan plan(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
-        PlannedLoads loads = new PlannedLoads(image);
+        PlannedLoads loads = new PlannedLoads(image, reachability.get());
         Function<QueuePlacement, @Nullable MirroringPolicy> policies =
                 placement -> matchers.mirroring(image.definitions(), placement.queue());
         List<QueuePlacement> queues = image.placements().values().stream()
@@ -62,7 +68,9 @@ public final class RebalancePlanner {
                 .toList();
         List<ReplicaMove> replicaMoves = List.of();
         List<String> notes = new ArrayList<>();
-        if (includeReplicas && new FeatureFlags(image).isEnabled(Feature.REPLICA_PLACEMENT)) {
+        if (!loads.reachability().partitioned().isEmpty()) {
+            notes.add("While a link is broken, no replicas move, and no leaders move to either of its ends.");
+        } else if (includeReplicas && new FeatureFlags(image).isEnabled(Feature.REPLICA_PLACEMENT)) {
             ReplicaBalancer balancer = new ReplicaBalancer(loads, queues, policies, weights);
             replicaMoves = balancer.moves();
             queues = balancer.resultingPlacements();

@@ -40,17 +40,18 @@ final class Rebalancer {
     private final MetadataStore store;
     private final SerialExecutor executor;
     private final LeaderMover mover;
-    private final RebalancePlanner planner = new RebalancePlanner();
+    private final RebalancePlanner planner;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     /** Names of the move tasks whose removal from the metadata has been proposed and is still in flight. */
     private final Set<String> releasing = new HashSet<>();
 
     private @Nullable ReplicaPhase replicaPhase;
 
-    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover mover) {
+    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover mover, RebalancePlanner planner) {
         this.store = store;
         this.executor = executor;
         this.mover = mover;
+        this.planner = planner;
     }
 
     /** See {@link PlacementController#rebalance}. Thread-safe. */

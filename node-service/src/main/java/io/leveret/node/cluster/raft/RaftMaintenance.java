@@ -6,8 +6,10 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ final class RaftMaintenance {
 
     private final LocalRaftServer raft;
     private final long commandsPerSnapshot;
+    private final AtomicReference<@Nullable NodeName> requestedSuccessor = new AtomicReference<>();
     private long lastStepNanos;
     private long snapshotIndex = -1;
 
@@ -33,7 +36,16 @@ final class RaftMaintenance {
         this.lastStepNanos = now;
     }
 
+    /** Makes the next step transfer the leadership, if this node has it. May be called from any thread. */
+    void requestTransfer(NodeName successor) {
+        requestedSuccessor.set(successor);
+    }
+
     void step(ClusterImage image, long now) {
+        NodeName requested = requestedSuccessor.getAndSet(null);
+        if (requested != null) {
+            raft.transferLeadership(RaftPeerId.valueOf(requested.value()), now);
+        }
         if (now - lastStepNanos < STEP_INTERVAL_NANOS) {
             return;
         }

@@ -157,6 +157,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         elections.enableSilenceDetection();
     }
 
+    /** Makes one attempt to transfer the Raft leadership, if this node has it. May be called from any thread. */
+    public void transferRaftLeadership(NodeName successor) {
+        maintenance.requestTransfer(successor);
+        wake();
+    }
+
     private void wake() {
         Worker current = worker;
         if (current != null) {

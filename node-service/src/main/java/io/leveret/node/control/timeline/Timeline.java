@@ -170,10 +170,15 @@ public final class Timeline implements AutoCloseable {
 
     /** Records that a resource alarm on this node was raised or cleared. Never blocks. */
     public void recordAlarm(ClusterEvent kind) {
+        recordEvent(kind, store.localNode(), null);
+    }
+
+    /** Records an event that does not follow from the metadata. Never blocks. */
+    public void recordEvent(ClusterEvent kind, NodeName node, @Nullable String cause) {
         long time = deps.clock().currentTimeMillis();
         enqueue(() -> {
             Position position = new Position(log.nextOrder(time), time);
-            addAndPush(List.of(toEntry(newId(), position, kind, store.localNode(), null, List.of())));
+            addAndPush(List.of(toEntry(newId(), position, kind, node, cause, List.of())));
         });
     }
 

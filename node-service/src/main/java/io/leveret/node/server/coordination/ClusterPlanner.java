@@ -6,6 +6,7 @@ import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.placement.PlacementController;
+import io.leveret.node.cluster.placement.Reachability;
 import io.leveret.node.cluster.placement.RebalancePlanner;
 import io.leveret.node.cluster.placement.RebalanceTracker;
 import io.leveret.node.control.spi.PlacementControl;
@@ -19,12 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Exposes the placement controller to the control API. Requests do nothing until the broker has started. */
 public final class ClusterPlanner implements PlacementControl {
-    private final RebalancePlanner forecast = new RebalancePlanner();
+    private final RebalancePlanner forecast = new RebalancePlanner(this::reachability);
     private volatile @Nullable PlacementController controller;
     private volatile @Nullable RebalanceTracker rebalanceTracker;
 
     public void setController(PlacementController newController) {
         controller = newController;
+    }
+
+    private Reachability reachability() {
+        PlacementController current = controller;
+        return current == null ? Reachability.UNKNOWN : current.reachability();
     }
 
     @Override

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 
 /**
  * Periodically checks this node's connections to its peers. A connection counts as broken only while both nodes are
- * live, so a restart raises no alarm. Broken links are only reported, which needs no Raft command or feature flag.
- * Recording one end as down would delete a live node's exclusive queues, so the operator chooses which to stop. Runs
- * until the executor stops. Reads are thread-safe. Holds one entry per node.
+ * live, so a restart raises no alarm. Recording one end of a broken link as down would delete a live node's exclusive
+ * queues, so {@link PartitionHealer} moves leaders instead. Runs until the executor stops.
+ * Reads are thread-safe. Holds one entry per node.
  */
 public final class LinkMonitor implements PeerLinkStatus {
     /** Samples without a connection to a majority before that is reported. Outlasts a brief connection reset. */

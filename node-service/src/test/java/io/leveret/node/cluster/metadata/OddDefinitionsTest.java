@@ -35,6 +35,7 @@ import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
 import io.leveret.node.cluster.placement.DefaultReplicaSelector;
 import io.leveret.node.cluster.placement.PlacementPlanner;
 import io.leveret.node.cluster.placement.PlannedLoads;
+import io.leveret.node.cluster.placement.Reachability;
 import io.leveret.node.cluster.placement.RebalancePlanner;
 import io.leveret.node.cluster.safety.Connectivity;
 import io.leveret.node.cluster.safety.PolicyForecast;
@@ -62,7 +63,7 @@ class OddDefinitionsTest {
     private static final List<VhostName> VHOSTS =
             List.of(new VhostName("/"), new VhostName("/"), new VhostName("a\0 %"));
 
-    private final RebalancePlanner forecast = new RebalancePlanner();
+    private final RebalancePlanner forecast = new RebalancePlanner(() -> Reachability.UNKNOWN);
     private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private Random random;
     private OddValues odd;

@@ -446,7 +446,7 @@ class PlacementControllerTest {
         for (int i = 0; i < 9; i++) {
             scene.declare("a" + i, "ABC");
         }
-        RebalancePlanner forecast = new RebalancePlanner();
+        RebalancePlanner forecast = new RebalancePlanner(() -> Reachability.UNKNOWN);
         assertThat(forecast.preview(scene.image, queue -> 1, false).leaders())
                 .containsExactly(
                         new QueueMoves(n("A").value(), n("B").value(), 3),

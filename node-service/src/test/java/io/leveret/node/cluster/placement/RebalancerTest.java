@@ -125,7 +125,7 @@ class RebalancerTest {
         }
 
         RebalancePlan plan() {
-            return new RebalancePlanner().preview(scene.image, queue -> 1, true);
+            return new RebalancePlanner(() -> Reachability.UNKNOWN).preview(scene.image, queue -> 1, true);
         }
 
         List<Integer> replicas() {
@@ -257,7 +257,7 @@ class RebalancerTest {
         Scene old = new Scene("ABC");
         old.policy(Scene.exactly(2));
         List.of("p", "q", "r").forEach(each -> old.declare(each, "AB"));
-        RebalancePlan plan = new RebalancePlanner().preview(old.image, queue -> 1, true);
+        RebalancePlan plan = new RebalancePlanner(() -> Reachability.UNKNOWN).preview(old.image, queue -> 1, true);
         assertThat(plan.replicas()).isEmpty();
         assertThat(plan.leaders()).containsExactly(new QueueMoves("A", "B", 1));
         assertThat(plan.notes()).singleElement().asString().contains("replica_placement");
