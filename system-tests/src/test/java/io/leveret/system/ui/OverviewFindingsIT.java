@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Finds each way to lose or strand messages on the overview, silences two of them, and then kills the leaders' node. */
 @Tag("browser")
@@ -61,7 +62,35 @@ class OverviewFindingsIT {
 
         readTheOverview();
         silence();
+        publishUnroutableOnEachNode();
+        assertUnroutable(6, List.of());
         failOver();
+        assertUnroutable(3, List.of(cluster.nodeName(3)));
+    }
+
+    /** Publishes as many messages through each node as its number. */
+    private void publishUnroutableOnEachNode() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            try (Connection connection = cluster.connect(node)) {
+                Channel publisher = connection.createChannel();
+                for (int i = 0; i < node; i++) {
+                    publisher.basicPublish("amq.direct", "dropped", null, new byte[1]);
+                    publisher.basicPublish("amq.direct", "returned", true, null, new byte[1]);
+                }
+                publisher.exchangeDeclarePassive("amq.direct");
+            }
+        }
+    }
+
+    private void assertUnroutable(int count, List<String> unknownNodes) throws Exception {
+        JsonNode outcomes = cluster.get("/api/exchanges/%2F/amq.direct/outcomes");
+        assertThat(outcomes.path("unroutable").asInt()).isEqualTo(count);
+        assertThat(outcomes.path("returned").asInt()).isEqualTo(count);
+        assertThat(outcomes.path("unknown_nodes").values())
+                .map(JsonNode::asString)
+                .isEqualTo(unknownNodes);
+        assertThat(cluster.get("/api/exchanges/%2F/amq.direct/discards").path("discards"))
+                .hasSize(2 * count);
     }
 
     private void fill(String queue, int count, Map<String, Object> arguments) throws Exception {
