@@ -31,7 +31,8 @@ class FailoverHintsIT {
             operator.reads("#health", "1 queue not safe");
             cluster.kill(3);
             operator.opens("/queues");
-            operator.reads("#queue-rows", "15 queues on this page have a mirror in sync, but", "Start " + Cluster.name(3));
+            operator.reads(
+                    "#queue-rows", "15 queues on this page have a mirror in sync, but", "Start " + Cluster.name(3));
             assertThat(operator.pictures("queues-at-risk", 390)).isEqualTo(390);
             assertThat(operator.pictures("queues-at-risk", 1400)).isEqualTo(1400);
             assertThat(cluster.ctl(1, "cluster_status").out())
