@@ -155,6 +155,43 @@ class PolicyAdviceIT {
     }
 
     @Test
+    void policyAddsMirrorForLeaderMove() throws Exception {
+        setPolicy("'inherit':true,'ha-mode':'nodes','ha-params':['" + Cluster.name(1) + "','" + Cluster.name(2) + "']");
+        cluster.awaitInSync(QUEUE, 1);
+        String path = "/api/queues/%2F/" + QUEUE + "/leader";
+        String target = "{'node':'" + Cluster.name(3) + "'}";
+        assertThat(cluster.api("PUT", path, target).body()).contains("Add one with a policy");
+        setPolicy("'inherit':true,'ha-mode':'all'");
+        assertIntact();
+
+        assertThat(cluster.api("PUT", path, target).status()).isEqualTo(204);
+        assertIntact();
+    }
+
+    @Test
+    void federationHintKeepsMirrors() throws Exception {
+        try (Operator operator = new Operator(cluster)) {
+            operator.logsInFor("/federation");
+            operator.reads("main", "add a policy that names it, with inherit = true");
+        }
+        setPolicy("'inherit':true,'federation-upstream':'remote'");
+
+        assertThat(queues.setting(QUEUE, "federation-upstream")).isEqualTo("remote");
+        assertIntact();
+    }
+
+    @Test
+    void copyingInheritedKeysForExportKeepsMirrors() throws Exception {
+        String[] export = {"export_definitions", "--for-rabbitmq", "-"};
+        cluster.policy("own", QUEUE, "{\"inherit\":true,\"max-length\":1000}");
+        assertThat(cluster.ctl(1, export).err()).contains("copy the inherited keys");
+        setPolicy("'ha-mode':'all','ha-sync-mode':'automatic','max-length':1000");
+
+        assertThat(cluster.ctl(1, export).err()).doesNotContain("inherit");
+        assertIntact();
+    }
+
+    @Test
     void raisingTheLimitEndsNacks() throws Exception {
         setPolicy("'inherit':true,'overflow':'reject-publish','max-length':1");
         assertThat(queues.publish(QUEUE, "refused")).isFalse();
