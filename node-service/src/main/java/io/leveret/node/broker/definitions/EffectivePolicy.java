@@ -4,7 +4,6 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyPrecedence;
-import io.leveret.model.definition.QueueDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +58,6 @@ public record EffectivePolicy(
                 merged,
                 MirroringPolicy.of(merged),
                 Map.copyOf(sources));
-    }
-
-    /** Replaces a quorum queue's declared size with its current one. */
-    public EffectivePolicy withQuorumGroup(DefinitionsImage image, QueueDefinition queue) {
-        QuorumGroup group = image.quorumGroup(queue.name());
-        return group == null ? this : group.applyTo(this);
     }
 
     EffectivePolicy withMirroring(@Nullable MirroringPolicy replacement) {

@@ -90,7 +90,14 @@ public final class PolicyMatcher {
 
     /** Like {@link #forQueue(QueueDefinition)}, but with a quorum queue's current size instead of its declared one. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
-        return forQueue(queue).withQuorumGroup(image, queue);
+        return withQuorumGroup(image, queue, forQueue(queue));
+    }
+
+    /** Replaces a quorum queue's declared size with its current one. */
+    public static EffectivePolicy withQuorumGroup(
+            DefinitionsImage image, QueueDefinition queue, EffectivePolicy policy) {
+        QuorumGroup group = image.quorumGroup(queue.name());
+        return group == null ? policy : group.applyTo(policy);
     }
 
     /** Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues. */

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -45,7 +46,8 @@ public final class SafetyAnalysis {
 
     /** Like {@link #conditionOf(QueuePlacement)}, for a queue that the caller has already matched. */
     public QueueCondition conditionOf(QueuePlacement queue, QueueDefinition definition, EffectivePolicy matched) {
-        return new QueueCondition(loads, definition, matched.withQuorumGroup(image.definitions(), definition), queue);
+        return new QueueCondition(
+                loads, definition, PolicyMatcher.withQuorumGroup(image.definitions(), definition, matched), queue);
     }
 
     public EffectivePolicy policy(QueueDefinition queue) {
