@@ -97,6 +97,7 @@ class PolicyAdviceIT {
             operator.clicks("Mirror to all nodes");
             operator.reads("#edit", "Adds this policy's keys");
             operator.clicks("Add policy");
+            operator.reads(".banner.ok", "rest is saved");
 
             queues.assertHolds("unmatched", MirroredQueues.MESSAGES, 2);
             assertIntact();
