@@ -1,6 +1,7 @@
 package io.leveret.node.runtime;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -100,6 +101,17 @@ public final class EventLoops implements AutoCloseable {
 
     public static Class<? extends Channel> clientChannelType() {
         return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /** Limits the data that the kernel accepts for a socket before it can send it. Has no effect without epoll. */
+    public static void limitUnsentBytes(Channel channel, long bytes) {
+        if (channel instanceof EpollSocketChannel socket) {
+            try {
+                socket.config().setTcpNotSentLowAt(bytes);
+            } catch (ChannelException e) {
+                // The socket is closed, or the kernel lacks the option, which only costs latency.
+            }
+        }
     }
 
     /** Runs the pending tasks, then stops the loops. Waits at most ten seconds. */

@@ -10,6 +10,8 @@ import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureFlagManager;
 import io.leveret.node.cluster.lease.LeaseService;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
@@ -168,7 +170,7 @@ final class Broker implements MemberCommands.OpenBroker {
             stallDetector = register(new DiskStallDetector(config.diskDeadline(), clock));
             journal = register(dataDir.openJournal(clock, faultHandler, stallDetector));
             store = register(newStore());
-            transport = register(new NettyPeerTransport(settings.peers(identity, handshakePool), loops, randomness));
+            transport = register(newTransport(handshakePool));
             failureDetector = new FailureDetector(transport, node -> store.isUnresponsive(node, config.netTickTime()));
             restorer = new TransientExchangeRestorer(store, loops.next());
             leases = newLeaseService();
@@ -221,6 +223,12 @@ final class Broker implements MemberCommands.OpenBroker {
     private RatisMetadataStore newStore() throws IOException {
         return new RatisMetadataStore(
                 settings.metadata(dataDir.path()), identity, settings.placement(randomness), clock, faultHandler);
+    }
+
+    private NettyPeerTransport newTransport(WorkerPool handshakePool) {
+        NettyPeerTransport peers = new NettyPeerTransport(settings.peers(identity, handshakePool), loops, randomness);
+        peers.enableChunkingWhen(() -> new FeatureFlags(store.cluster()).isEnabled(Feature.CHUNKED_FRAMES));
+        return peers;
     }
 
     private LeaseService newLeaseService() {

@@ -43,6 +43,7 @@ class UpgradeIT {
     private static final List<String> FLAGS_AFTER_1_2 = List.of(
             "atomic_deletion",
             "binary_routing_keys",
+            "chunked_frames",
             "delivery_count_mode",
             "diagnosis_silences",
             "link_reports",
@@ -166,6 +167,7 @@ class UpgradeIT {
             await().untilAsserted(() ->
                     assertThat(ctl(PRESENT, 2, "cluster_status")).contains("Zone: a", "Zone: b", "Zone: c"));
 
+            keep(1, "all.kept." + kept.size());
             awaitLoad();
 
             load.stopPublishing();
@@ -241,7 +243,8 @@ class UpgradeIT {
     }
 
     private static byte[] body(String queue, int number) {
-        return (queue + " " + number).getBytes(StandardCharsets.UTF_8);
+        // The second message is large enough to be sent in chunks, which an old node must not receive.
+        return (queue + " " + number).repeat(number == 1 ? 40_000 : 1).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Only node 3 is old. Tools of each release ask a node of the other. */

@@ -57,6 +57,9 @@ public enum Feature {
     /** An older node closes the inter-node link if a frame refers to a message body that was sent earlier. */
     SHARED_BODIES("Send a body that is routed to many queues once on each link"),
 
+    /** An older node closes the inter-node link when it receives a chunk. */
+    CHUNKED_FRAMES("Send large messages between nodes in chunks, so that other queues can pass"),
+
     /** An older node deletes a protected vhost, and drops the protection when it stores the vhost's settings. */
     VHOST_PROTECTION("Protect vhosts from deletion"),
 

@@ -58,7 +58,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         this.link = link;
         this.scheduler = scheduler;
         this.ticket = scheduler.newTicket();
-        this.outbox = link.outbox(replica.executor());
+        this.outbox = link.outbox(replica.executor()).forStream(replica.incarnation());
         this.sessionId = sessionId;
         this.options = request.options();
         this.needsMessageIds = request.needsMessageIds();

@@ -172,7 +172,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     void connectRemote(PeerLink link, int leaderNode, long epoch) {
         replica = null;
-        outbox = link.outbox(executor);
+        outbox = link.outbox(executor).forStream(incarnation);
         retries = 0;
         core.updateLeader(leaderNode, epoch, link.number());
     }

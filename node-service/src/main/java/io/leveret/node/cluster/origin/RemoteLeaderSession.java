@@ -30,7 +30,7 @@ final class RemoteLeaderSession implements LeaderSession {
             OriginSubscription subscription,
             Consumer<RemoteLeaderSession> onClosed) {
         this.link = link;
-        this.outbox = link.outbox(subscription.subscriber().executor());
+        this.outbox = link.outbox(subscription.subscriber().executor()).forStream(incarnation);
         this.sessionId = sessionId;
         this.incarnation = incarnation;
         this.epoch = epoch;

@@ -148,6 +148,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         PeerLink link = context.transport.link(node);
         if (link != null) {
             link.outbox(caller)
+                    .forStream(incarnation)
                     .send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
@@ -163,6 +164,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
             link.outbox(link.executor())
+                    .forStream(incarnation)
                     .send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,

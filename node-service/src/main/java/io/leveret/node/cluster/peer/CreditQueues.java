@@ -1,15 +1,17 @@
 package io.leveret.node.cluster.peer;
 
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues a link's frames until the peer grants flow-control credit. There is one queue per traffic class, served in the
- * order of {@link TrafficClass}. Owned by the link's executor, except for {@link #charge} and {@link #isFull}. The link
- * limits the backlog with {@link #exceedsLimit}.
+ * Queues a link's frames until the peer grants flow-control credit and the socket has capacity. The traffic classes and
+ * the current {@link ChunkedTransfer} take turns of about one chunk each, so none starves the others.
+ *
+ * <p>Owned by the link's executor, except for {@link #charge} and {@link #isFull}. The link limits the backlog with
+ * {@link #exceedsLimit}.
  */
 final class CreditQueues {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
@@ -19,9 +21,14 @@ final class CreditQueues {
     /** The backlog may hold this many maximum-size messages: one from each of three nodes, plus some slack. */
     private static final int MAX_OVERSIZED_MESSAGES = 4;
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
-    private final ArrayDeque<Segment>[] queues = new ArrayDeque[TrafficClass.COUNT];
+    /** The turn of the transfer, which follows those of the traffic classes. */
+    private static final int TRANSFER_TURN = TrafficClass.COUNT;
 
+    private static final int TURNS = TRANSFER_TURN + 1;
+
+    private final SegmentQueue[] queues = new SegmentQueue[TrafficClass.COUNT];
+
+    /** Uncredited bytes per traffic class. A transfer counts only at its end, so that it leaves credit for others. */
     private final long[] inFlightBytes = new long[TrafficClass.COUNT];
 
     /** Payload bytes per traffic class that were submitted for sending and are not yet credited by the peer. */
@@ -29,11 +36,13 @@ final class CreditQueues {
 
     private final AtomicInteger filledMask = new AtomicInteger();
 
-    private long waitingBytes;
+    private @Nullable ChunkedTransfer transfer;
+    private long nextBatch;
+    private int nextTurn;
 
     CreditQueues() {
         for (int i = 0; i < queues.length; i++) {
-            queues[i] = new ArrayDeque<>();
+            queues[i] = new SegmentQueue();
         }
     }
 
@@ -64,33 +73,79 @@ final class CreditQueues {
         return mask;
     }
 
-    void add(Segment segment) {
-        ArrayDeque<Segment> queue = queues[segment.trafficClass().ordinal()];
-        waitingBytes += retainedBytes(segment, queue.peekLast());
-        queue.add(segment);
-    }
-
-    /** Returns the memory that a segment retains. A body shared with the adjacent segment is counted only once. */
-    private static long retainedBytes(Segment segment, @Nullable Segment neighbour) {
-        byte[] body = segment.body();
-        boolean isCounted = neighbour != null && neighbour.body() == body;
-        return segment.payloadBytes() + (body == null || isCounted ? 0L : body.length);
-    }
-
-    /** Writes queued segments while there is credit. The writer returns the size of any shared body that it sent. */
-    void send(ToIntFunction<Segment> writer) {
-        for (TrafficClass trafficClass : CLASSES) {
-            int classIndex = trafficClass.ordinal();
-            ArrayDeque<Segment> queue = queues[classIndex];
-            boolean maySend = trafficClass != TrafficClass.BACKFILL || queues[TrafficClass.LIVE.ordinal()].isEmpty();
-            while (maySend && !queue.isEmpty() && inFlightBytes[classIndex] < trafficClass.windowBytes) {
-                Segment segment = queue.remove();
-                waitingBytes -= retainedBytes(segment, queue.peek());
-                int bodyBytes = writer.applyAsInt(segment);
-                charge(trafficClass, bodyBytes);
-                inFlightBytes[classIndex] += segment.payloadBytes() + bodyBytes;
-            }
+    /** Adds the segments of one batch of an outbox. */
+    void add(List<Segment> segments) {
+        for (Segment segment : segments) {
+            queues[segment.trafficClass().ordinal()].add(segment, nextBatch);
         }
+        nextBatch++;
+    }
+
+    /** Writes queued segments while there is credit. Returns false if it stopped because the socket is full. */
+    boolean send(LinkWriter writer) {
+        writer.refreshChunking();
+        int idleTurns = 0;
+        while (idleTurns < TURNS) {
+            if (!writer.ensureCapacity()) {
+                return false;
+            }
+            int turn = nextTurn;
+            nextTurn = (turn + 1) % TURNS;
+            boolean hasSent = turn == TRANSFER_TURN ? sendChunk(writer) : sendSegments(CLASSES[turn], writer);
+            idleTurns = hasSent ? 0 : idleTurns + 1;
+        }
+        nextTurn = TrafficClass.LIVE.ordinal();
+        return true;
+    }
+
+    private boolean sendSegments(TrafficClass trafficClass, LinkWriter writer) {
+        SegmentQueue queue = queues[trafficClass.ordinal()];
+        long batchLimit =
+                trafficClass == TrafficClass.BACKFILL ? queues[TrafficClass.LIVE.ordinal()].oldestBatch() : nextBatch;
+        long sentBytes = 0;
+        while (queue.hasPending() && sentBytes < ChunkedTransfer.CHUNK_BYTES && credit(trafficClass) > 0) {
+            Segment segment = queue.poll(batchLimit, writer::needsChunks, transfer == null);
+            if (segment == null) {
+                break;
+            }
+            if (writer.needsChunks(segment)) {
+                transfer = new ChunkedTransfer(segment);
+                return true;
+            }
+            int frameBytes = segment.bytes().readableBytes();
+            int bodyBytes = writer.writeSegment(segment);
+            onSent(segment, bodyBytes);
+            sentBytes += frameBytes + bodyBytes;
+        }
+        return sentBytes > 0;
+    }
+
+    private boolean sendChunk(LinkWriter writer) {
+        ChunkedTransfer current = transfer;
+        if (current == null) {
+            return false;
+        }
+        writer.writeChunk(current);
+        if (current.remainingBytes() == 0) {
+            transfer = null;
+            Segment segment = current.segment();
+            onSent(segment, writer.finishTransfer(segment));
+            for (SegmentQueue queue : queues) {
+                queue.onTransferComplete();
+            }
+            // Let another traffic class start the next transfer.
+            nextTurn = segment.trafficClass().ordinal() + 1;
+        }
+        return true;
+    }
+
+    private void onSent(Segment segment, int bodyBytes) {
+        charge(segment.trafficClass(), bodyBytes);
+        inFlightBytes[segment.trafficClass().ordinal()] += segment.payloadBytes() + bodyBytes;
+    }
+
+    private long credit(TrafficClass trafficClass) {
+        return Math.max(0, trafficClass.windowBytes - inFlightBytes[trafficClass.ordinal()]);
     }
 
     /** Applies credit returned by the peer. Returns false if it is invalid or exceeds the bytes in flight. */
@@ -103,34 +158,53 @@ final class CreditQueues {
         return true;
     }
 
+    /** Returns the queued bytes that the peer's credit does not cover. */
     long waitingBytes() {
-        return waitingBytes;
+        long bytes = 0;
+        for (TrafficClass trafficClass : CLASSES) {
+            bytes += queues[trafficClass.ordinal()].bytes() - coveredBytes(trafficClass);
+        }
+        return bytes;
+    }
+
+    /** Returns the bytes that have credit, and wait only for the socket. */
+    long sendableBytes() {
+        long bytes = transfer == null ? 0 : transfer.remainingBytes();
+        for (TrafficClass trafficClass : CLASSES) {
+            bytes += coveredBytes(trafficClass);
+        }
+        return bytes;
+    }
+
+    private long coveredBytes(TrafficClass trafficClass) {
+        long transferBytes = transfer != null && transfer.segment().trafficClass() == trafficClass
+                ? transfer.segment().totalBytes()
+                : 0;
+        return Math.min(queues[trafficClass.ordinal()].bytes(), Math.max(0, credit(trafficClass) - transferBytes));
     }
 
     /** Whether the backlog exceeds the limit, allowing for a few messages that are each as large as the limit. */
     boolean exceedsLimit(long maxBytes) {
+        long waitingBytes = waitingBytes();
         if (waitingBytes <= maxBytes) {
             return false;
         }
-        long largest = largestSegmentBytes();
+        long largest = Stream.of(queues)
+                .flatMap(SegmentQueue::segments)
+                .mapToLong(Segment::totalBytes)
+                .max()
+                .orElse(0);
         return waitingBytes > Math.max(maxBytes + largest, MAX_OVERSIZED_MESSAGES * largest);
-    }
-
-    private int largestSegmentBytes() {
-        int largest = 0;
-        for (ArrayDeque<Segment> queue : queues) {
-            for (Segment segment : queue) {
-                largest = Math.max(largest, (int) retainedBytes(segment, null));
-            }
-        }
-        return largest;
     }
 
     /** Releases all queued segments. Called when the link closes. */
     void clear() {
-        for (ArrayDeque<Segment> queue : queues) {
-            queue.forEach(segment -> segment.bytes().release());
+        for (SegmentQueue queue : queues) {
             queue.clear();
+        }
+        if (transfer != null) {
+            transfer.segment().bytes().release();
+            transfer = null;
         }
     }
 }

@@ -3,22 +3,20 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.DirectMemory;
+import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +31,9 @@ import org.slf4j.LoggerFactory;
  *               └── next connection: missing frames are resent ◄─────────┘
  * </pre>
  *
- * Frames wait for the peer's credit in one queue per traffic class, and the classes are served in the order of
- * {@link TrafficClass}. Owned by the executor of its sockets. At most one flow-control window plus one segment is in
- * flight per class. For the frames that are waiting for credit, see {@link #MAX_WAITING_BYTES}.
+ * {@link CreditQueues} schedules the outgoing frames, {@link LinkWriter} writes them, and {@link LinkReader} handles
+ * the incoming ones. Owned by the executor of its sockets. At most one flow-control window plus one segment is in
+ * flight per class, and one {@link ChunkedTransfer}. For the frames that wait, see {@link #MAX_WAITING_BYTES}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
@@ -46,15 +44,11 @@ final class NettyPeerLink implements PeerLink {
     /** The link reconnects after this many timer ticks without incoming data. TCP's own timeout is too long. */
     private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT / 2;
 
-    /** An ack is sent after this many bytes or frames. The peer retains frames until they are acknowledged. */
-    private static final int MAX_UNACKED_BYTES = 256 << 10;
-
-    private static final int MAX_UNACKED_FRAMES = 512;
-
     /** While a large frame is arriving, a ping is sent after this many reads, as the peer's probes are delayed. */
     private static final int READS_PER_PING = 16;
 
-    private static final long BODY_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Limit on the kernel's unsent data, which no frame can overtake. Data in flight does not count. */
+    private static final int MAX_UNSENT_BYTES = 64 << 10;
 
     /**
      * Limit on the bytes waiting for flow-control credit. Beyond it, the link is closed if the peer returns no credit
@@ -65,8 +59,8 @@ final class NettyPeerLink implements PeerLink {
     /** A link's local number, unique in this process, and the id that both ends share, chosen by the acceptor. */
     record Identity(long number, long id) {}
 
-    /** A link's limits: it reconnects after half the peer timeout without data. See {@link #MAX_WAITING_BYTES}. */
-    record Limits(long peerTimeoutMillis, long maxWaitingBytes) {}
+    /** A link's settings: it reconnects after half the peer timeout without data. See {@link #MAX_WAITING_BYTES}. */
+    record Settings(long peerTimeoutMillis, long maxWaitingBytes, BooleanSupplier isChunkingEnabled) {}
 
     private final SerialExecutor executor;
     private final NodeName peer;
@@ -74,18 +68,16 @@ final class NettyPeerLink implements PeerLink {
     private final Identity identity;
     private final ByteBufAllocator allocator;
     private final PeerServices services;
-    private final Limits limits;
+    private final Settings settings;
     private final Consumer<NettyPeerLink> closeCallback;
     private final ConcurrentHashMap<SerialExecutor, NettyPeerOutbox> outboxes = new ConcurrentHashMap<>();
-    private final CRC32C crc = new CRC32C();
 
     private final CreditQueues queues = new CreditQueues();
     private final SharedBodies sharedBodies;
-    private boolean isBodyExpiryScheduled;
+    private final LinkWriter writer;
+    private final LinkReader reader;
     private boolean hasProgressSinceTick = true;
     private int readsInFrame;
-    private final AtomicLongArray releasedBytes = new AtomicLongArray(TrafficClass.COUNT);
-    private final AtomicBoolean isCreditScheduled = new AtomicBoolean();
     /** Bit mask of the traffic classes that are not writable. Written on the link's executor, read by any thread. */
     private volatile int blockedMask;
 
@@ -93,20 +85,14 @@ final class NettyPeerLink implements PeerLink {
     /** The current connection, or null while the link is waiting to reconnect. */
     private volatile @Nullable Connection connection;
 
-    private final RetransmitBuffer sentFrames = new RetransmitBuffer();
-    /** Frame bytes received over all connections. The next two fields count what has not been acknowledged yet. */
-    private long receivedBytes;
-
-    private int unackedBytes;
-    private int unackedFrames;
-    private boolean isFlushScheduled;
+    private boolean isSocketFull;
+    private volatile long sendableBytes;
     private final RttTracker rttTracker = new RttTracker(new SystemClock());
     private final AtomicBoolean isProbeScheduled = new AtomicBoolean();
     private final AtomicLong probeCounter = new AtomicLong();
     private final AtomicLong readCount = new AtomicLong();
     private long readCountAtLastTick;
     private int silentTicks;
-    private boolean hasWrittenSinceTick;
     private @Nullable Cancellable tickTimer;
     private @Nullable Runnable afterClose;
     private boolean isStarted;
@@ -118,7 +104,7 @@ final class NettyPeerLink implements PeerLink {
             SerialExecutor executor,
             Identity identity,
             PeerServices services,
-            Limits limits,
+            Settings settings,
             BodyInterner interner,
             Consumer<NettyPeerLink> closeCallback) {
         this.executor = executor;
@@ -127,8 +113,10 @@ final class NettyPeerLink implements PeerLink {
         this.identity = identity;
         this.allocator = initial.channel().alloc();
         this.services = services;
-        this.limits = limits;
+        this.settings = settings;
         this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
+        this.writer = new LinkWriter(executor, allocator, sharedBodies, settings.isChunkingEnabled());
+        this.reader = new LinkReader(this, services, sharedBodies, writer, this::onControlFrame);
         this.closeCallback = closeCallback;
         attach(initial);
     }
@@ -156,7 +144,18 @@ final class NettyPeerLink implements PeerLink {
         @Override
         public void onFrame(int classByte, int service, ByteBuffer payload) {
             if (isCurrent()) {
-                NettyPeerLink.this.handleFrame(classByte, service, payload);
+                if (classByte != PeerFrame.CONTROL || service != PeerFrame.CHUNK) {
+                    readsInFrame = 0;
+                }
+                reader.onFrame(classByte, service, payload);
+            }
+        }
+
+        @Override
+        public void onWritable() {
+            if (isCurrent() && isSocketFull) {
+                isSocketFull = false;
+                executor.execute(NettyPeerLink.this::writeQueued);
             }
         }
 
@@ -178,6 +177,8 @@ final class NettyPeerLink implements PeerLink {
     private void attach(AuthenticatedConnection newConnection) {
         Connection attached = new Connection(newConnection.channel());
         connection = attached;
+        EventLoops.limitUnsentBytes(attached.channel, MAX_UNSENT_BYTES);
+        writer.setChannel(attached.channel);
         newConnection.decoder().switchSink(attached);
     }
 
@@ -193,13 +194,14 @@ final class NettyPeerLink implements PeerLink {
         if (isOpen && oldConnection != null) {
             LOG.info("link {} to {} is interrupted: {}", number(), peer, reason);
             connection = null;
+            writer.setChannel(null);
             blockedMask = CreditQueues.ALL_CLASSES;
             oldConnection.channel.close();
             if (isStarted) {
                 services.listeners().forEach(listener -> listener.onLinkInterrupted(this));
             }
         }
-        return isOpen ? new ResumePosition(identity.id(), receivedBytes) : ResumePosition.NONE;
+        return isOpen ? new ResumePosition(identity.id(), receivedBytes()) : ResumePosition.NONE;
     }
 
     /**
@@ -213,14 +215,13 @@ final class NettyPeerLink implements PeerLink {
         }
         attach(newConnection);
         silentTicks = 0;
-        unackedBytes = 0;
-        unackedFrames = 0;
-        if (!sentFrames.acknowledge(peerPosition.receivedBytes())) {
+        reader.markAcknowledged();
+        if (!writer.acknowledge(peerPosition.receivedBytes())) {
             close("protocol error: the peer acknowledged " + peerPosition.receivedBytes() + " bytes, an invalid count");
             return false;
         }
         LOG.info("link {} to {} resumed", number(), peer);
-        sentFrames.resend(this::write);
+        writer.resend();
         rttTracker.onProbeLost();
         probe();
         services.listeners().forEach(listener -> listener.onLinkResumed(this));
@@ -292,7 +293,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     private void sendPing(byte... payload) {
-        write(controlFrame(PeerFrame.PING, ByteBuffer.wrap(payload)));
+        writer.writeControl(PeerFrame.PING, ByteBuffer.wrap(payload));
     }
 
     private void onPing(ByteBuffer payload) {
@@ -311,7 +312,7 @@ final class NettyPeerLink implements PeerLink {
 
     @Override
     public long unacknowledgedBytes() {
-        return sentFrames.unacknowledgedBytes();
+        return writer.unacknowledgedBytes() + sendableBytes;
     }
 
     @Override
@@ -331,7 +332,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     long receivedBytes() {
-        return receivedBytes;
+        return reader.receivedBytes();
     }
 
     long waitingBytes() {
@@ -340,14 +341,12 @@ final class NettyPeerLink implements PeerLink {
 
     /** Queues segments for sending, and writes as many as flow control allows. Called on the link's executor. */
     private void enqueue(List<Segment> segments) {
-        for (Segment segment : segments) {
-            if (isOpen) {
-                queues.add(segment);
-            } else {
-                segment.bytes().release();
-            }
+        if (isOpen) {
+            queues.add(segments);
+            writeQueued();
+        } else {
+            segments.forEach(segment -> segment.bytes().release());
         }
-        writeQueued();
     }
 
     /** Writes as many queued segments as flow control allows. Called on the link's executor. */
@@ -355,10 +354,9 @@ final class NettyPeerLink implements PeerLink {
         if (!isOpen) {
             return;
         }
-        if (connection != null) {
-            queues.send(this::writeSegment);
-        }
-        if (queues.waitingBytes() > limits.maxWaitingBytes() && DirectMemory.isScarce() && closeIfBacklogged()) {
+        isSocketFull = !queues.send(writer);
+        sendableBytes = queues.sendableBytes();
+        if (queues.waitingBytes() > settings.maxWaitingBytes() && DirectMemory.isScarce() && closeIfBacklogged()) {
             return;
         }
         int previousMask = blockedMask | queues.takeFilledMask();
@@ -373,106 +371,10 @@ final class NettyPeerLink implements PeerLink {
     }
 
     private boolean closeIfBacklogged() {
-        if (queues.exceedsLimit(limits.maxWaitingBytes())) {
+        if (queues.exceedsLimit(settings.maxWaitingBytes())) {
             close("the peer is too slow: " + queues.waitingBytes() + " bytes are waiting to be sent");
         }
         return !isOpen;
-    }
-
-    private int writeSegment(Segment segment) {
-        byte[] body = segment.body();
-        int bodyBytes = body == null ? 0 : sharedBodies.select(body, this::writeBody);
-        write(sentFrames.retain(segment.bytes()));
-        if (body != null && !isBodyExpiryScheduled) {
-            isBodyExpiryScheduled = true;
-            expireBodies();
-        }
-        return bodyBytes;
-    }
-
-    private void writeBody(ByteBuffer... payload) {
-        write(sentFrames.retain(controlFrame(PeerFrame.BODY, payload)));
-    }
-
-    private void expireBodies() {
-        isBodyExpiryScheduled = isOpen && sharedBodies.expire(this::writeBody);
-        if (isBodyExpiryScheduled) {
-            executor.schedule(this::expireBodies, BODY_EXPIRY_NANOS);
-        }
-    }
-
-    /** Writes to the current connection, or drops the bytes if there is none. */
-    private void write(ByteBuf bytes) {
-        Connection current = connection;
-        if (current == null) {
-            bytes.release();
-            return;
-        }
-        current.channel.write(bytes, current.channel.voidPromise());
-        hasWrittenSinceTick = true;
-        if (!isFlushScheduled) {
-            isFlushScheduled = true;
-            executor.atEndOfBatch(this::flush);
-        }
-    }
-
-    private void flush() {
-        isFlushScheduled = false;
-        Connection current = connection;
-        if (current != null) {
-            current.channel.flush();
-        }
-    }
-
-    private void handleFrame(int classByte, int service, ByteBuffer payload) {
-        readsInFrame = 0;
-        if (classByte != PeerFrame.CONTROL || service == PeerFrame.CREDIT || service == PeerFrame.BODY) {
-            recordReceived(PeerFrame.sizeOf(payload));
-        }
-        if (classByte == PeerFrame.CONTROL) {
-            onControlFrame(service, payload);
-            return;
-        }
-        PeerService handler = services.find(service);
-        int index = classByte & ~PeerFrame.HAS_BODY;
-        if (index >= TrafficClass.COUNT || handler == null) {
-            close("protocol error: unknown frame class " + classByte + " or service " + service);
-            return;
-        }
-        TrafficClass trafficClass = CLASSES[index];
-        int bytes = payload.remaining() + (index == classByte ? 0 : sharedBodies.takeCredit());
-        try {
-            if (index == classByte) {
-                handler.onFrame(this, trafficClass, payload);
-            } else {
-                handler.onSharedFrame(this, trafficClass, payload, sharedBodies.selected(), bytes);
-            }
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            LOG.warn("link service {} cannot decode a frame from {}", service, peer, e);
-            close("protocol error: malformed frame for service " + service);
-            return;
-        }
-        if (!handler.releasesCreditManually()) {
-            release(trafficClass, bytes);
-        }
-    }
-
-    /** Counts a received frame that needs an acknowledgement, and sends one when enough have accumulated. */
-    private void recordReceived(int bytes) {
-        receivedBytes += bytes;
-        unackedBytes += bytes;
-        unackedFrames++;
-        if (unackedBytes >= MAX_UNACKED_BYTES || unackedFrames >= MAX_UNACKED_FRAMES) {
-            sendAck();
-        }
-    }
-
-    private void sendAck() {
-        unackedBytes = 0;
-        unackedFrames = 0;
-        write(controlFrame(
-                PeerFrame.RECEIVED,
-                ByteBuffer.allocate(8).putLong(receivedBytes).flip()));
     }
 
     private void onControlFrame(int type, ByteBuffer payload) {
@@ -484,12 +386,8 @@ final class NettyPeerLink implements PeerLink {
                 close("protocol error: the peer returned more credit than was in use");
             }
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
-            if (!sentFrames.acknowledge(payload.getLong())) {
+            if (!writer.acknowledge(payload.getLong())) {
                 close("protocol error: the peer acknowledged data that was not sent");
-            }
-        } else if (type == PeerFrame.BODY) {
-            if (!sharedBodies.onBodyFrame(payload)) {
-                close("protocol error: malformed shared body");
             }
         } else if (type == PeerFrame.END) {
             closeLocally("closed by the peer");
@@ -502,33 +400,11 @@ final class NettyPeerLink implements PeerLink {
 
     @Override
     public void release(TrafficClass trafficClass, int bytes) {
-        long total = releasedBytes.addAndGet(trafficClass.ordinal(), bytes);
-        if (total >= trafficClass.windowBytes / 4 && isCreditScheduled.compareAndSet(false, true)) {
-            executor.run(this::sendCredit);
-        }
-    }
-
-    private void sendCredit() {
-        isCreditScheduled.set(false);
-        for (int i = 0; i < TrafficClass.COUNT; i++) {
-            long bytes = releasedBytes.getAndSet(i, 0);
-            if (bytes > 0 && isOpen) {
-                // Retained for retransmission, because credit lost with a connection would never be recovered.
-                write(sentFrames.retain(controlFrame(
-                        PeerFrame.CREDIT,
-                        ByteBuffer.allocate(9).put((byte) i).putLong(bytes).flip())));
-            }
-        }
-    }
-
-    private ByteBuf controlFrame(int type, ByteBuffer... payload) {
-        ByteBuf out = allocator.buffer(PeerFrame.sizeOf(payload));
-        PeerFrame.append(out, crc, PeerFrame.CONTROL, type, payload);
-        return out;
+        reader.release(trafficClass, bytes);
     }
 
     private void scheduleTick() {
-        long nanos = TimeUnit.MILLISECONDS.toNanos(limits.peerTimeoutMillis()) / TICKS_PER_TIMEOUT;
+        long nanos = TimeUnit.MILLISECONDS.toNanos(settings.peerTimeoutMillis()) / TICKS_PER_TIMEOUT;
         tickTimer = executor.schedule(this::onTick, nanos);
     }
 
@@ -543,13 +419,13 @@ final class NettyPeerLink implements PeerLink {
         readCountAtLastTick = readCount();
         probe();
         if (silentTicks >= MAX_SILENT_TICKS) {
-            interrupt("no data from the peer for " + limits.peerTimeoutMillis() / 2 + " ms");
-        } else if (unackedFrames > 0) {
-            sendAck();
-        } else if (!hasWrittenSinceTick) {
+            interrupt("no data from the peer for " + settings.peerTimeoutMillis() / 2 + " ms");
+        } else if (reader.hasUnackedFrames()) {
+            reader.sendAck();
+        } else if (!writer.hasWritten()) {
             sendPing();
         }
-        hasWrittenSinceTick = false;
+        writer.resetActivity();
         scheduleTick();
     }
 
@@ -557,8 +433,8 @@ final class NettyPeerLink implements PeerLink {
     public void close(String reason) {
         executor.run(() -> {
             if (isOpen) {
-                write(controlFrame(PeerFrame.END, ByteBuffer.allocate(0)));
-                flush();
+                writer.writeControl(PeerFrame.END);
+                writer.flush();
                 closeLocally(reason);
             }
         });
@@ -579,7 +455,8 @@ final class NettyPeerLink implements PeerLink {
             tickTimer.cancel();
         }
         queues.clear();
-        sentFrames.clear();
+        writer.close();
+        reader.close();
         sharedBodies.clear();
         outboxes.clear();
         closeCallback.accept(this);

@@ -1,7 +1,6 @@
 package io.leveret.node.cluster.peer;
 
 import io.leveret.node.runtime.SerialExecutor;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,9 +27,7 @@ final class NettyPeerOutbox implements PeerOutbox {
     private final CreditQueues creditQueues;
     private final Consumer<List<Segment>> segmentSink;
     private final CRC32C crc = new CRC32C();
-    private final @Nullable ByteBuf[] openSegments = new ByteBuf[TrafficClass.COUNT];
-    private final int[] openPayloadBytes = new int[TrafficClass.COUNT];
-    private final byte[] @Nullable [] openBodies = new byte[TrafficClass.COUNT][];
+    private final @Nullable Segment[] openSegments = new Segment[TrafficClass.COUNT];
     private List<Segment> sealedSegments = new ArrayList<>();
     private int bufferedBytes;
     private boolean isFlushScheduled;
@@ -51,16 +48,36 @@ final class NettyPeerOutbox implements PeerOutbox {
 
     @Override
     public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... buffers) {
-        append(trafficClass, service, null, buffers);
+        append(Segment.ALL_STREAMS, trafficClass, service, null, buffers);
     }
 
     @Override
     public void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers) {
-        append(trafficClass, service, body, buffers);
+        append(Segment.ALL_STREAMS, trafficClass, service, body, buffers);
+    }
+
+    @Override
+    public PeerOutbox forStream(long stream) {
+        return new PeerOutbox() {
+            @Override
+            public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... buffers) {
+                append(stream, trafficClass, service, null, buffers);
+            }
+
+            @Override
+            public void sendShared(
+                    TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers) {
+                append(stream, trafficClass, service, body, buffers);
+            }
+        };
     }
 
     private void append(
-            TrafficClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... buffers) {
+            long stream,
+            TrafficClass trafficClass,
+            PeerServiceId service,
+            byte @Nullable [] body,
+            ByteBuffer... buffers) {
         caller.assertInExecutor();
         int size = PeerFrame.sizeOf(buffers);
         int payloadBytes = size - PeerFrame.HEADER_BYTES - PeerFrame.CLASS_AND_SERVICE_BYTES;
@@ -71,22 +88,21 @@ final class NettyPeerOutbox implements PeerOutbox {
             return;
         }
         int index = trafficClass.ordinal();
-        ByteBuf segment = openSegments[index];
-        boolean isDifferentBody = body != null && openBodies[index] != null && openBodies[index] != body;
-        if (segment == null || segment.writableBytes() < size || isDifferentBody) {
+        Segment segment = openSegments[index];
+        boolean isDifferentBody = body != null && segment != null && segment.body() != null && segment.body() != body;
+        if (segment == null || segment.bytes().writableBytes() < size || isDifferentBody) {
             sealSegment(trafficClass);
             // Allocate progressively larger segments, because growing one would copy it. Segments with a shared body
             // stay small, because the next body ends them early.
             int growth = body == null ? 4 * bufferedBytes : 0;
-            segment = allocator.buffer(Math.max(size, Math.min(MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES + growth)));
+            int capacity = Math.max(size, Math.min(MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES + growth));
+            segment = new Segment(trafficClass, allocator.buffer(capacity));
             openSegments[index] = segment;
         }
-        PeerFrame.append(segment, crc, body == null ? index : index | PeerFrame.HAS_BODY, service.number(), buffers);
-        if (body != null) {
-            openBodies[index] = body;
-        }
+        PeerFrame.append(
+                segment.bytes(), crc, body == null ? index : index | PeerFrame.HAS_BODY, service.number(), buffers);
+        segment.recordFrames(stream, payloadBytes, body);
         creditQueues.charge(trafficClass, payloadBytes);
-        openPayloadBytes[index] += payloadBytes;
         bufferedBytes += size;
         if (bufferedBytes > MAX_BUFFERED_BYTES) {
             flushToLink();
@@ -98,12 +114,10 @@ final class NettyPeerOutbox implements PeerOutbox {
 
     private void sealSegment(TrafficClass trafficClass) {
         int index = trafficClass.ordinal();
-        ByteBuf segment = openSegments[index];
+        Segment segment = openSegments[index];
         if (segment != null) {
-            sealedSegments.add(new Segment(trafficClass, segment, openPayloadBytes[index], openBodies[index]));
-            openBodies[index] = null;
+            sealedSegments.add(segment);
             openSegments[index] = null;
-            openPayloadBytes[index] = 0;
         }
     }
 

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,11 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
      */
     public int start() {
         return server.start();
+    }
+
+    /** Sends large frames in chunks once the condition holds, which must mean that all peers can reassemble them. */
+    public void enableChunkingWhen(BooleanSupplier condition) {
+        links.enableChunkingWhen(condition);
     }
 
     @Override

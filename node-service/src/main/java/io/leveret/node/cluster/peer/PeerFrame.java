@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -24,6 +25,9 @@ final class PeerFrame {
     static final int RECEIVED = 8;
     static final int END = 9;
     static final int BODY = 10;
+    static final int CHUNK = 11;
+    static final int CHUNKED_FRAME = 12;
+    static final int CHUNKED_BODY = 13;
 
     /** Flag in the traffic class byte: the payload ends with a body that was sent earlier. See {@link SharedBodies}. */
     static final int HAS_BODY = 0x10;
@@ -54,6 +58,28 @@ final class PeerFrame {
         crc.reset();
         crc.update(out.internalNioBuffer(start + HEADER_BYTES, length));
         out.setLong(start, (long) length << Integer.SIZE | crc.getValue());
+    }
+
+    /** Returns the bytes that precede the chunk in a CHUNK frame. {@code remainingBytes} includes the chunk. */
+    static ByteBuf chunkHeader(ByteBufAllocator allocator, CRC32C crc, int remainingBytes, ByteBuf chunk) {
+        int length = CLASS_AND_SERVICE_BYTES + Integer.BYTES;
+        ByteBuf out = allocator.buffer(HEADER_BYTES + length, HEADER_BYTES + length);
+        out.writeInt(length + chunk.readableBytes()).writeInt(0);
+        out.writeShort(CONTROL << 8 | CHUNK).writeInt(remainingBytes);
+        crc.reset();
+        crc.update(out.nioBuffer(HEADER_BYTES, length));
+        crc.update(chunk.nioBuffer());
+        return out.setInt(Integer.BYTES, (int) crc.getValue());
+    }
+
+    /** Whether such a frame is acknowledged, and resent if its connection breaks. */
+    static boolean isReliable(int classByte, int type) {
+        return classByte != CONTROL
+                || type == CREDIT
+                || type == BODY
+                || type == CHUNK
+                || type == CHUNKED_FRAME
+                || type == CHUNKED_BODY;
     }
 
     static int sizeOf(ByteBuffer... buffers) {

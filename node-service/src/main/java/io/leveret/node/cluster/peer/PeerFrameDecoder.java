@@ -17,6 +17,9 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         /** Called whenever bytes arrive, even if they do not complete a frame. */
         default void onBytesRead() {}
 
+        /** Called when a full socket has capacity again, possibly from within a flush. */
+        default void onWritable() {}
+
         void onFrame(int classByte, int service, ByteBuffer payload);
 
         /** Called when the peer violates the protocol. Nothing more is read. */
@@ -117,6 +120,13 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     private void fail(String reason) {
         isStopped = true;
         sink.onProtocolError(reason);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            sink.onWritable();
+        }
     }
 
     @Override

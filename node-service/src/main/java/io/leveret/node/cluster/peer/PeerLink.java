@@ -5,11 +5,12 @@ import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bidirectional link to one process of a peer. Frames of the same traffic class arrive in order, exactly once.
+ * A bidirectional link to one process of a peer. Frames arrive exactly once, and in order within their traffic class
+ * and {@linkplain PeerOutbox#forStream stream}.
  *
  * <p>A link outlives its connections: when one breaks, the next resumes where it left off, and nothing is lost. The
  * link itself closes when the peer restarts, when the cluster records the node as down, or when either side closes it.
- * All frames after some point are then lost, and the next link shares no state with this one.
+ * Each stream then loses all frames after some point, and the next link shares no state with this one.
  *
  * <p>Thread-safe.
  */
@@ -43,7 +44,7 @@ public interface PeerLink {
     @Nullable
     Long roundTripNanos();
 
-    /** Returns the bytes written but not yet acknowledged by the peer. A new frame has to wait behind them. */
+    /** Returns the bytes that have credit but are not yet acknowledged. A new frame may have to wait behind them. */
     long unacknowledgedBytes();
 
     /** Returns the executor that owns the link's sockets, and on which each {@link PeerService} is called. */

@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ final class PeerLinks {
     private final EventLoops loops;
     private final Randomness randomness;
     private final PeerServices services;
-    private final NettyPeerLink.Limits limits;
+    private final NettyPeerLink.Settings settings;
     private final ConcurrentHashMap<NodeName, NettyPeerLink> links = new ConcurrentHashMap<>();
     /** The last refusal logged for each peer, so that repeated refusals are logged only once. */
     private final ConcurrentHashMap<String, PeerRefusal> loggedRefusals = new ConcurrentHashMap<>();
@@ -35,6 +36,7 @@ final class PeerLinks {
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final BodyInterner interner = new BodyInterner();
     private final AtomicLong linkCounter = new AtomicLong();
+    private volatile BooleanSupplier isChunkingEnabled = () -> false;
     private volatile boolean isClosed;
 
     /** @param maxWaitingBytes the limit on bytes queued for a peer, beyond which a stalled link is closed */
@@ -43,7 +45,12 @@ final class PeerLinks {
         this.loops = loops;
         this.randomness = randomness;
         this.services = services;
-        this.limits = new NettyPeerLink.Limits(config.peerTimeoutMillis(), maxWaitingBytes);
+        this.settings = new NettyPeerLink.Settings(
+                config.peerTimeoutMillis(), maxWaitingBytes, () -> isChunkingEnabled.getAsBoolean());
+    }
+
+    void enableChunkingWhen(BooleanSupplier condition) {
+        isChunkingEnabled = condition;
     }
 
     PeerConfig config() {
@@ -142,7 +149,7 @@ final class PeerLinks {
                 executorOf(conn.channel()),
                 new NettyPeerLink.Identity(linkCounter.incrementAndGet(), id),
                 services,
-                limits,
+                settings,
                 interner,
                 closed -> links.remove(closed.peer(), closed));
         loggedRefusals.remove(peer.value());

@@ -20,4 +20,14 @@ public interface PeerOutbox {
      * crosses the link only once for frames sent at about the same time. Requires the shared_bodies feature flag.
      */
     void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers);
+
+    /**
+     * Returns a view whose frames belong to a stream. They may overtake a large frame of another stream, and the frames
+     * that wait for it. Frames without a stream neither overtake nor are overtaken within their traffic class.
+     *
+     * @param stream a queue's incarnation, or a negative number for traffic that is independent of all queues
+     */
+    default PeerOutbox forStream(long stream) {
+        return this;
+    }
 }

@@ -150,6 +150,10 @@ public final class PeerRequests implements PeerService, PeerListener {
     private void send(PeerLink link, byte kind, long requestId, ByteBuffer payload) {
         ByteBuffer header =
                 ByteBuffer.allocate(HEADER_BYTES).put(kind).putLong(requestId).flip();
-        link.outbox(executor).send(sendClass, service, header, payload);
+        PeerOutbox outbox = link.outbox(executor);
+        if (service.isIndependentOfQueues()) {
+            outbox = outbox.forStream(-service.number());
+        }
+        outbox.send(sendClass, service, header, payload);
     }
 }

@@ -42,6 +42,11 @@ public enum PeerServiceId {
         this.number = number;
     }
 
+    /** Whether the order of this service's requests relative to the frames of queues is irrelevant. */
+    boolean isIndependentOfQueues() {
+        return this == USAGE || this == PROGRESS || this == ROUTING_LEASE || this == LINK_REPORTS;
+    }
+
     /** Returns the value of a frame's service byte, from 0 to 255. */
     int number() {
         return number;

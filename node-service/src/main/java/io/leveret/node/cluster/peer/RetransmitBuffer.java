@@ -13,22 +13,22 @@ import java.util.function.Consumer;
  * receives between two acks.
  */
 final class RetransmitBuffer {
-    private record SentChunk(long offset, ByteBuf frames) {
+    private record SentBuffer(long offset, ByteBuf frames) {
         long endOffset() {
             return offset + frames.readableBytes();
         }
     }
 
-    private final ArrayDeque<SentChunk> unacked = new ArrayDeque<>();
+    private final ArrayDeque<SentBuffer> unacked = new ArrayDeque<>();
     private long ackedOffset;
     private long endOffset;
     private volatile long unacknowledgedBytes;
 
     /** Retains the frames, and returns a duplicate to write to the socket. */
     ByteBuf retain(ByteBuf frames) {
-        SentChunk chunk = new SentChunk(endOffset, frames);
-        unacked.add(chunk);
-        endOffset = chunk.endOffset();
+        SentBuffer buffer = new SentBuffer(endOffset, frames);
+        unacked.add(buffer);
+        endOffset = buffer.endOffset();
         unacknowledgedBytes = endOffset - ackedOffset;
         return frames.retainedDuplicate();
     }
@@ -48,9 +48,9 @@ final class RetransmitBuffer {
 
     /** Resends all unacknowledged frames, in order. */
     void resend(Consumer<ByteBuf> writer) {
-        for (SentChunk chunk : unacked) {
-            int ackedBytes = (int) Math.max(0, ackedOffset - chunk.offset());
-            ByteBuf frames = chunk.frames();
+        for (SentBuffer buffer : unacked) {
+            int ackedBytes = (int) Math.max(0, ackedOffset - buffer.offset());
+            ByteBuf frames = buffer.frames();
             writer.accept(frames.retainedSlice(frames.readerIndex() + ackedBytes, frames.readableBytes() - ackedBytes));
         }
     }
@@ -62,7 +62,7 @@ final class RetransmitBuffer {
 
     /** Releases all frames. Called when the link closes. */
     void clear() {
-        unacked.forEach(chunk -> chunk.frames().release());
+        unacked.forEach(buffer -> buffer.frames().release());
         unacked.clear();
     }
 }

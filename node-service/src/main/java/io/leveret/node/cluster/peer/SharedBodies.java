@@ -41,6 +41,10 @@ final class SharedBodies {
         void write(ByteBuffer... payload);
     }
 
+    boolean isCachedByPeer(byte[] body) {
+        return sentIds.containsKey(body);
+    }
+
     /** Makes this the body of the following frames, and sends it unless the peer has it. Returns the bytes sent. */
     int select(byte[] body, FrameWriter writer) {
         wasRecentlyUsed = true;
@@ -87,14 +91,19 @@ final class SharedBodies {
 
     /** Handles a BODY frame. Returns false if the frame is malformed. */
     boolean onBodyFrame(ByteBuffer payload) {
-        if (payload.remaining() < HEADER_BYTES) {
+        return onBodyFrame(payload, payload);
+    }
+
+    /** Reads a BODY frame's header, and then takes the remaining bytes of {@code body}, if any, as the new body. */
+    boolean onBodyFrame(ByteBuffer header, ByteBuffer body) {
+        if (header.remaining() < HEADER_BYTES) {
             return false;
         }
-        receivedBodies.headMap(payload.getLong()).clear();
-        long id = payload.getLong();
-        if (payload.hasRemaining()) {
-            receivedBodies.put(id, interner.intern(payload));
-            unreleasedBytes = payload.remaining();
+        receivedBodies.headMap(header.getLong()).clear();
+        long id = header.getLong();
+        if (body.hasRemaining()) {
+            receivedBodies.put(id, interner.intern(body));
+            unreleasedBytes = body.remaining();
         }
         selected = receivedBodies.get(id);
         return true;

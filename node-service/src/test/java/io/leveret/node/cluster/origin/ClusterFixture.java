@@ -190,6 +190,7 @@ final class ClusterFixture implements AutoCloseable {
                             name, boot, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000, null),
                     loops,
                     new SecureRandomness());
+            transport.enableChunkingWhen(() -> true);
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store,
                     journal,

@@ -3,6 +3,8 @@ package io.leveret.node.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CreditQueuesTest {
@@ -10,9 +12,16 @@ class CreditQueuesTest {
 
     private final CreditQueues queues = new CreditQueues();
 
+    @BeforeEach
+    void useUpCredit() {
+        isOverAfter(TrafficClass.LIVE.windowBytes >> 20, 1 << 20);
+    }
+
     private boolean isOverAfter(int count, int bytes) {
         for (int i = 0; i < count; i++) {
-            queues.add(new Segment(TrafficClass.LIVE, Unpooled.EMPTY_BUFFER, bytes, null));
+            Segment segment = new Segment(TrafficClass.LIVE, Unpooled.EMPTY_BUFFER);
+            segment.recordFrames(1, bytes, null);
+            queues.add(List.of(segment));
         }
         return queues.exceedsLimit(BOUND);
     }

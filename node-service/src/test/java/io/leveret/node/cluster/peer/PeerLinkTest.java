@@ -95,6 +95,7 @@ class PeerLinkTest {
                     events.add("refused " + peer + " " + reason);
                 }
             });
+            transport.enableChunkingWhen(() -> true);
             port = transport.start();
             ends.add(this);
         }

@@ -87,6 +87,7 @@ class PeerTlsTest {
                     SERVICE,
                     (link, trafficClass, payload) ->
                             frames.add(UTF_8.decode(payload).toString()));
+            transport.enableChunkingWhen(() -> true);
             port = transport.start();
         }
     }
@@ -113,10 +114,11 @@ class PeerTlsTest {
         a.transport.setMembers(Map.of(B, new InetSocketAddress("127.0.0.1", b.port)));
         PeerLink toB = await().until(() -> a.transport.link(B), link -> link != null);
         PeerLink toA = await().until(() -> b.transport.link(A), link -> link != null);
-        String large = "x".repeat(300_000);
+        String large = "0123456".repeat(3_000_000);
         send(a, toB, large);
         send(a, toB, "second");
         send(b, toA, "back");
+        LinkProbe.breakConnection(toB);
         await().untilAsserted(() -> assertThat(b.frames).containsExactly(large, "second"));
         await().untilAsserted(() -> assertThat(a.frames).containsExactly("back"));
     }

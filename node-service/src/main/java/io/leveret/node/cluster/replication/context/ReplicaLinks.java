@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the new one starts. Owned by the queue's executor.
  */
 public final class ReplicaLinks {
+    private final long incarnation;
     private final SerialExecutor executor;
     /** Prefix of every frame, containing the queue's incarnation. */
     private final ByteBuffer framePrefix;
@@ -25,6 +26,7 @@ public final class ReplicaLinks {
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
     public ReplicaLinks(long incarnation, SerialExecutor executor) {
+        this.incarnation = incarnation;
         this.executor = executor;
         this.framePrefix = ByteBuffer.allocate(8).putLong(incarnation).flip();
     }
@@ -92,9 +94,11 @@ public final class ReplicaLinks {
             frame[0] = framePrefix;
             System.arraycopy(parts, 0, frame, 1, parts.length);
             if (sharedBody == null) {
-                link.outbox(executor).send(traffic, PeerServiceId.REPLICAS, frame);
+                link.outbox(executor).forStream(incarnation).send(traffic, PeerServiceId.REPLICAS, frame);
             } else {
-                link.outbox(executor).sendShared(traffic, PeerServiceId.REPLICAS, sharedBody, frame);
+                link.outbox(executor)
+                        .forStream(incarnation)
+                        .sendShared(traffic, PeerServiceId.REPLICAS, sharedBody, frame);
             }
         }
     }
