@@ -6,6 +6,7 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.runtime.SerialExecutor;
@@ -44,8 +45,13 @@ final class LeaderQueryClient {
             ClaimQueries.LocalSubscriptions subscriptions) {
         this.context = context;
         this.executor = executor;
-        this.requests =
-                PeerRequests.register(context.transport, PeerServiceId.QUEUE_QUESTIONS, executor, this::handleRequest);
+        this.requests = PeerRequests.register(
+                context.transport,
+                PeerServiceId.QUEUE_QUESTIONS,
+                TrafficClass.CLIENT,
+                executor,
+                this::handleRequest,
+                LeaderQueryClient::streamOf);
         this.usageQueries = new UsageQueries(context, executor, requests, localUsage);
         this.claimQueries = new ClaimQueries(context, executor, requests, subscriptions);
     }
@@ -169,6 +175,15 @@ final class LeaderQueryClient {
         // Always enqueue, even on the same loop, so that tasks already submitted to the leader run first.
         replica.executor().execute(query.countsAsUse() ? () -> replica.runAfterPublishes(respond) : respond);
         return response;
+    }
+
+    /** A query to one leader stays behind the earlier frames of its queue, and any other behind those of all queues. */
+    private static long streamOf(ByteBuffer request) {
+        ByteBuffer in = request.duplicate();
+        byte typeCode = in.get();
+        return typeCode == UsageQueries.TYPE_CODE || typeCode == ClaimQueries.TYPE_CODE
+                ? PeerServiceId.QUEUE_QUESTIONS.defaultStream()
+                : in.getLong();
     }
 
     private CompletionStage<ByteBuffer> handleRequest(NodeName peer, ByteBuffer payload) {

@@ -48,12 +48,12 @@ final class NettyPeerOutbox implements PeerOutbox {
 
     @Override
     public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... buffers) {
-        append(Segment.ALL_STREAMS, trafficClass, service, null, buffers);
+        append(service.defaultStream(), trafficClass, service, null, buffers);
     }
 
     @Override
     public void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers) {
-        append(Segment.ALL_STREAMS, trafficClass, service, body, buffers);
+        append(service.defaultStream(), trafficClass, service, body, buffers);
     }
 
     @Override

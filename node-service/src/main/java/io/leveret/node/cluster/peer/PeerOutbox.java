@@ -23,9 +23,9 @@ public interface PeerOutbox {
 
     /**
      * Returns a view whose frames belong to a stream. They may overtake a large frame of another stream, and the frames
-     * that wait for it. Frames without a stream neither overtake nor are overtaken within their traffic class.
+     * that wait for it. Other frames belong to their service's {@link PeerServiceId#defaultStream}.
      *
-     * @param stream a queue's incarnation, or a negative number for traffic that is independent of all queues
+     * @param stream a queue's incarnation, or a service's default stream
      */
     default PeerOutbox forStream(long stream) {
         return this;

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class PeerRequests implements PeerService, PeerListener {
     private final TrafficClass sendClass;
     private final SerialExecutor executor;
     private final Handler handler;
+    private final ToLongFunction<ByteBuffer> streamOf;
     private final Map<Long, PendingRequest> pending = new HashMap<>();
     private long lastRequestId;
 
@@ -55,7 +57,22 @@ public final class PeerRequests implements PeerService, PeerListener {
             TrafficClass sendClass,
             SerialExecutor executor,
             Handler handler) {
-        PeerRequests requests = new PeerRequests(transport, service, sendClass, executor, handler);
+        return register(transport, service, sendClass, executor, handler, request -> service.defaultStream());
+    }
+
+    /**
+     * Registers a service whose requests belong to different {@linkplain PeerOutbox#forStream streams}.
+     *
+     * @param streamOf returns the stream of a request and its response, without changing the buffer's position
+     */
+    public static PeerRequests register(
+            PeerTransport transport,
+            PeerServiceId service,
+            TrafficClass sendClass,
+            SerialExecutor executor,
+            Handler handler,
+            ToLongFunction<ByteBuffer> streamOf) {
+        PeerRequests requests = new PeerRequests(transport, service, sendClass, executor, handler, streamOf);
         transport.register(service, requests);
         transport.addListener(requests);
         return requests;
@@ -66,12 +83,14 @@ public final class PeerRequests implements PeerService, PeerListener {
             PeerServiceId service,
             TrafficClass sendClass,
             SerialExecutor executor,
-            Handler handler) {
+            Handler handler,
+            ToLongFunction<ByteBuffer> streamOf) {
         this.transport = transport;
         this.service = service;
         this.sendClass = sendClass;
         this.executor = executor;
         this.handler = handler;
+        this.streamOf = streamOf;
     }
 
     /** Sends a request. The stage never fails, and completes on this object's executor. Thread-safe. */
@@ -88,7 +107,7 @@ public final class PeerRequests implements PeerService, PeerListener {
                     () -> abandon(requestId, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
                     timeoutNanos);
             pending.put(requestId, new PendingRequest(link, response, timeout));
-            send(link, REQUEST, requestId, request);
+            send(link, streamOf.applyAsLong(request), REQUEST, requestId, request);
         });
         return response;
     }
@@ -110,7 +129,9 @@ public final class PeerRequests implements PeerService, PeerListener {
 
     private void handleRequest(PeerLink link, long requestId, ByteBuffer request) {
         CompletionStage<ByteBuffer> result;
+        long stream;
         try {
+            stream = streamOf.applyAsLong(request);
             result = handler.handle(link.peer(), request);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             link.close("protocol error: malformed request: " + Causes.describe(e));
@@ -118,10 +139,10 @@ public final class PeerRequests implements PeerService, PeerListener {
         }
         result.whenComplete((response, failure) -> executor.run(() -> {
             if (failure == null) {
-                send(link, RESPONSE, requestId, response);
+                send(link, stream, RESPONSE, requestId, response);
             } else {
                 String reason = String.valueOf(failure.getMessage());
-                send(link, REFUSAL, requestId, StandardCharsets.UTF_8.encode(reason));
+                send(link, stream, REFUSAL, requestId, StandardCharsets.UTF_8.encode(reason));
             }
         }));
     }
@@ -147,13 +168,9 @@ public final class PeerRequests implements PeerService, PeerListener {
         }
     }
 
-    private void send(PeerLink link, byte kind, long requestId, ByteBuffer payload) {
+    private void send(PeerLink link, long stream, byte kind, long requestId, ByteBuffer payload) {
         ByteBuffer header =
                 ByteBuffer.allocate(HEADER_BYTES).put(kind).putLong(requestId).flip();
-        PeerOutbox outbox = link.outbox(executor);
-        if (service.isIndependentOfQueues()) {
-            outbox = outbox.forStream(-service.number());
-        }
-        outbox.send(sendClass, service, header, payload);
+        link.outbox(executor).forStream(stream).send(sendClass, service, header, payload);
     }
 }

@@ -42,9 +42,12 @@ public enum PeerServiceId {
         this.number = number;
     }
 
-    /** Whether the order of this service's requests relative to the frames of queues is irrelevant. */
-    boolean isIndependentOfQueues() {
-        return this == USAGE || this == PROGRESS || this == ROUTING_LEASE || this == LINK_REPORTS;
+    /**
+     * Returns the {@linkplain PeerOutbox#forStream stream} of frames that name none. Those that may depend on a queue's
+     * earlier frames keep their order relative to all others. Every other service has a stream of its own.
+     */
+    public long defaultStream() {
+        return this == REPLICAS || this == QUEUE_CLIENTS || this == QUEUE_QUESTIONS ? Segment.ALL_STREAMS : -number;
     }
 
     /** Returns the value of a frame's service byte, from 0 to 255. */

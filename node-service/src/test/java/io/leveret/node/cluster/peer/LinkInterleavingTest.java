@@ -45,6 +45,15 @@ class LinkInterleavingTest {
     }
 
     @Test
+    void alarmNeitherWaitsForTransferNorBlocksOtherQueues() {
+        Frame large = link.send(CLIENT, 1, LARGE);
+        Frame alarm = link.send(CLIENT, SimulatedLink.SERVICE.defaultStream(), 10);
+        Frame small = link.send(CLIENT, 2, 10);
+        link.drain();
+        assertThat(link.received).containsExactly(alarm, small, large);
+    }
+
+    @Test
     void largeSharedBodyIsSentOnceWhileSmallOnePasses() {
         byte[] body = new byte[LARGE];
         Frame first = link.send(LIVE, 1, 10, body);

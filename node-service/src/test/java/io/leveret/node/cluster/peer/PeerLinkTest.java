@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -533,6 +535,48 @@ class PeerLinkTest {
         PeerLink link = a.link(B);
         link.close("test");
         assertThat(unanswered.toCompletableFuture().get(30, TimeUnit.SECONDS)).isInstanceOf(PeerResponse.Unknown.class);
+    }
+
+    @Test
+    void requestWaitsOnlyForLargeFrameOfItsOwnStream() throws Exception {
+        End a = new End(A, "secret", 60_000);
+        End b = new End(B, "secret", 60_000);
+        SerialExecutor caller = a.loops.next();
+        PeerRequests requests = registerFrameCounter(a, caller);
+        registerFrameCounter(b, b.loops.next());
+        a.know(B, b);
+        PeerLink link = a.link(B);
+        // The receiver reads nothing until all frames are submitted, and the sockets cannot hold the large one.
+        CompletableFuture<List<CompletionStage<PeerResponse>>> submitted = new CompletableFuture<>();
+        b.link(A).executor().execute(() -> {
+            caller.execute(() -> {
+                link.outbox(caller).forStream(1).send(TrafficClass.CLIENT, SERVICE, ByteBuffer.allocate(24 << 20));
+                var responses = Stream.of(1, 2)
+                        .map(stream -> requests.request(B, intBuffer(stream), TimeUnit.MINUTES.toNanos(1)))
+                        .toList();
+                caller.atEndOfBatch(() -> submitted.complete(responses));
+            });
+            submitted.join();
+        });
+
+        assertThat(submitted.get(1, TimeUnit.MINUTES))
+                .map(response -> response.toCompletableFuture().join())
+                .containsExactly(new PeerResponse.Success(intBuffer(1)), new PeerResponse.Success(intBuffer(0)));
+    }
+
+    /** A request names its stream, and its response is the number of frames that have arrived before it. */
+    private static PeerRequests registerFrameCounter(End end, SerialExecutor executor) {
+        return PeerRequests.register(
+                end.transport,
+                PeerServiceId.QUEUE_QUESTIONS,
+                TrafficClass.CLIENT,
+                executor,
+                (peer, request) -> CompletableFuture.completedFuture(intBuffer(end.frames.size())),
+                request -> request.getInt(request.position()));
+    }
+
+    private static ByteBuffer intBuffer(int value) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(0, value);
     }
 
     private static PeerResponse ask(PeerRequests asking, String question, long millis) throws Exception {

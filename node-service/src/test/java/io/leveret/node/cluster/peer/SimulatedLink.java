@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Both ends of a link, over sockets that carry only as many bytes as the test allows. Deterministic. */
 final class SimulatedLink {
-    private static final PeerServiceId SERVICE = PeerServiceId.ALARMS;
+    static final PeerServiceId SERVICE = PeerServiceId.ALARMS;
 
     record Frame(int number, TrafficClass trafficClass, long stream, int checksum) {}
 
@@ -131,7 +131,9 @@ final class SimulatedLink {
         ByteBuffer payload = ByteBuffer.wrap(content(sent.size(), bytes));
         Frame frame = new Frame(sent.size(), trafficClass, stream, checksum(payload, body));
         sent.add(frame);
-        PeerOutbox outbox = sender.outbox(executor).forStream(stream);
+        PeerOutbox outbox = stream == SERVICE.defaultStream()
+                ? sender.outbox(executor)
+                : sender.outbox(executor).forStream(stream);
         executor.execute(() -> {
             if (body == null) {
                 outbox.send(trafficClass, SERVICE, payload);
