@@ -47,7 +47,7 @@ final class Router {
     RoutedMessage route(Message message, DefinitionsImage image, boolean rejectInternal) {
         boolean mayHaveCcHeaders = CcHeaders.mayBePresentIn(message.header());
         if (message.exchange().isEmpty()) {
-            return mayHaveCcHeaders ? routeWithCcHeaders(message, null) : routeByDefaultExchange(message);
+            return mayHaveCcHeaders ? routeWithCcHeaders(message, null, image) : routeByDefaultExchange(message);
         }
         RouteCache.Entry entry = routeCache.find(vhost, message.exchange(), image);
         if (entry == null) {
@@ -61,12 +61,13 @@ final class Router {
                             + entry.exchange().definition().name());
         }
         if (mayHaveCcHeaders) {
-            return routeWithCcHeaders(message, entry);
+            return routeWithCcHeaders(message, entry, image);
         }
-        List<QueueName> queues = entry.cachedRoute(message.routingKey());
+        List<QueueName> queues = routeCache.cachedRoute(entry, message.routingKey(), image);
         if (queues == null) {
             MessageProperties props = MessageProperties.of(message);
-            queues = routeCache.route(entry, new RoutingInput(List.of(message.routingKey()), props.headers(), props));
+            queues = routeCache.route(
+                    entry, new RoutingInput(List.of(message.routingKey()), props.headers(), props), image);
         }
         return new RoutedMessage(message, handlesOf(queues));
     }
@@ -108,7 +109,8 @@ final class Router {
                 : new RoutedMessage(message, List.of(handle));
     }
 
-    private RoutedMessage routeWithCcHeaders(Message message, RouteCache.@Nullable Entry entry) {
+    private RoutedMessage routeWithCcHeaders(
+            Message message, RouteCache.@Nullable Entry entry, DefinitionsImage image) {
         MessageProperties props = MessageProperties.of(message);
         Map<String, @Nullable Object> headers = props.headers();
         CcHeaders.validate(headers).ifPresent(error -> {
@@ -121,7 +123,7 @@ final class Router {
                                 .filter(MessageRouter::isAddressable)
                                 .map(this::name)
                                 .toList()
-                : routeCache.route(entry, new RoutingInput(keys, headers, props));
+                : routeCache.route(entry, new RoutingInput(keys, headers, props), image);
         // Strip BCC while older nodes might expose it to consumers. Delay queues have none, so they can keep it.
         boolean keepBcc =
                 services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)

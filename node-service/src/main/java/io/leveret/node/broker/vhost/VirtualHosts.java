@@ -39,7 +39,7 @@ public final class VirtualHosts {
     }
 
     private void onDefinitionsChanged(DefinitionsDelta delta, DefinitionsImage image) {
-        routeCache.clear();
+        routeCache.onChanged(delta, image);
         if (delta.isReload()) {
             vhosts.keySet().removeIf(name -> image.vhost(name) == null);
         }
