@@ -311,14 +311,18 @@ final class QueueDeclarations {
 
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
         DefinitionSubmitter internal = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
-        // Fetch the latest definitions: a declaration whose response was lost may still have been committed.
-        return services.definitions()
-                .fetchLatest()
-                .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
-                        ? new QueueDeletions(services, internal)
-                                .deleteExclusive(name, image.owner(name))
-                                .thenApply(outcome -> true)
-                        : CompletableFuture.completedFuture(true))
+        DefinitionsImage local = services.definitions().image();
+        // The deletion checks the owner again when it is applied. Only a missing queue needs a quorum read, because a
+        // declaration whose response was lost may still have been committed.
+        CompletionStage<DefinitionsImage> known = Objects.equals(local.owner(name), parseOwner(owner))
+                ? CompletableFuture.completedFuture(local)
+                : services.definitions().fetchLatest();
+        return known.thenCompose(
+                        image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
+                                ? new QueueDeletions(services, internal)
+                                        .deleteExclusive(name, image.owner(name))
+                                        .thenApply(outcome -> true)
+                                : CompletableFuture.completedFuture(true))
                 .exceptionallyCompose(error -> {
                     if (isNotFound(error)) {
                         return CompletableFuture.completedFuture(true);

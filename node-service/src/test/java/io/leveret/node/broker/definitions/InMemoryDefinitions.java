@@ -18,6 +18,7 @@ public final class InMemoryDefinitions implements Definitions {
     private volatile boolean isUnavailable;
     private final List<Runnable> slow = new ArrayList<>();
     private boolean isSlow;
+    private int readCount;
     private volatile CompletableFuture<?> lease = CompletableFuture.completedFuture(null);
     private volatile CompletableFuture<?> propagation = lease;
 
@@ -100,6 +101,7 @@ public final class InMemoryDefinitions implements Definitions {
 
     @Override
     public synchronized CompletionStage<DefinitionsImage> fetchLatest() {
+        readCount++;
         if (isUnavailable) {
             return CompletableFuture.failedFuture(new DefinitionsUnavailableException("no majority"));
         }
@@ -110,5 +112,10 @@ public final class InMemoryDefinitions implements Definitions {
     @Override
     public void addListener(DefinitionsListener listener) {
         listeners.add(listener);
+    }
+
+    /** Returns the number of quorum reads so far. */
+    public synchronized int readCount() {
+        return readCount;
     }
 }

@@ -245,4 +245,28 @@ class QueueDeclarationsTest extends VhostFixture {
         assertThat(deletion.toCompletableFuture()).isCompleted();
         assertThat(definitions.image().owner(name)).isEqualTo(QueueOwner.parse(OTHER));
     }
+
+    @Test
+    void connectionCloseNeedsNoQuorumRead() {
+        now(vhost.declareQueue(exclusive("x"), ME));
+
+        now(vhost.deleteExclusiveQueues(ME));
+
+        assertThat(definitions.image().queues(ROOT)).isEmpty();
+        assertThat(definitions.readCount()).isZero();
+    }
+
+    @Test
+    void connectionCloseDeletesQueueWhoseDeclarationTimedOut() {
+        definitions.setUnavailable(true);
+        assertThat(vhost.declareQueue(exclusive("x"), ME)).isCompletedExceptionally();
+        definitions.setUnavailable(false);
+        definitions.setBehind(true);
+        definitions.agree(new DefinitionChange.DeclareQueue(
+                new QueueDefinition(new QueueName(ROOT, "x"), false, true, false, Map.of()), QueueOwner.parse(ME)));
+
+        now(vhost.deleteExclusiveQueues(ME));
+
+        assertThat(now(definitions.fetchLatest()).queues(ROOT)).isEmpty();
+    }
 }
