@@ -44,6 +44,7 @@ class UpgradeIT {
             "atomic_deletion",
             "binary_routing_keys",
             "chunked_frames",
+            "declaration_batches",
             "delivery_count_mode",
             "diagnosis_silences",
             "link_reports",

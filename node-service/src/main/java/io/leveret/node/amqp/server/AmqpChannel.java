@@ -47,6 +47,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     private final ChannelPublisher publisher;
 
     private final MethodDispatcher dispatcher;
+    private final DeclarationPipeline pipeline;
     private final ChannelCommands commands;
     private State state = State.OPEN;
     private boolean isConnectionClosing;
@@ -72,10 +73,12 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
                 connection.bodies(),
                 this::onBodyRefused,
                 publisher::isDestinationStalled);
+        ChannelTopology topology = new ChannelTopology(this, context, openChannel);
+        pipeline = new DeclarationPipeline(this, context, commands, topology, openChannel.queues());
         dispatcher = new MethodDispatcher(
                 this,
                 connection,
-                new ChannelTopology(this, context, openChannel),
+                topology,
                 openChannel.consumers(),
                 publisher,
                 openChannel.transaction(),
@@ -174,7 +177,11 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         } else {
             Method method = (Method) command;
             currentMethodId = method.id();
-            dispatcher.dispatch(method);
+            if (DeclarationPipeline.isBatchable(method)) {
+                pipeline.run(method, () -> dispatcher.dispatch(method));
+            } else {
+                dispatcher.dispatch(method);
+            }
         }
     }
 

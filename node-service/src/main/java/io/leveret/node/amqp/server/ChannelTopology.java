@@ -45,16 +45,20 @@ final class ChannelTopology {
         }
         AccessRefusedException refusal =
                 context.permissions().checkDeclareExchange(context.exchangeName(name), method.arguments());
-        ExchangeDefinition definition = new ExchangeDefinition(
-                context.exchangeName(name),
+
+        channel.await(
+                context.vhost().declareExchange(toDefinition(method), refusal),
+                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.DeclareOk()));
+    }
+
+    ExchangeDefinition toDefinition(ExchangeMethod.Declare method) {
+        return new ExchangeDefinition(
+                context.exchangeName(stripLineBreaks(method.exchange())),
                 method.type(),
                 method.isDurable(),
                 method.isAutoDelete(),
                 method.isInternal(),
                 method.arguments());
-        channel.await(
-                context.vhost().declareExchange(definition, refusal),
-                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.DeclareOk()));
     }
 
     void deleteExchange(ExchangeMethod.Delete method) {
@@ -97,15 +101,21 @@ final class ChannelTopology {
                     declared -> sendDeclareOk(method, declared.name().value(), declared.counts()));
             return;
         }
-        String queueName = name.isEmpty() ? context.vhost().generateName("amq.gen") : name;
-        QueueDeclaration declaration = new QueueDeclaration(
-                queueName,
+        queues.declare(
+                toDeclaration(method),
+                queue -> sendDeclareOk(method, queue.name().value(), queue.counts()));
+    }
+
+    /** Converts the method, and generates a queue name if it has none. */
+    QueueDeclaration toDeclaration(QueueMethod.Declare method) {
+        String name = stripLineBreaks(method.queue());
+        return new QueueDeclaration(
+                name.isEmpty() ? context.vhost().generateName("amq.gen") : name,
                 name.isEmpty(),
                 method.isDurable(),
                 method.isExclusive(),
                 method.isAutoDelete(),
                 method.arguments());
-        queues.declare(declaration, queue -> sendDeclareOk(method, queue.name().value(), queue.counts()));
     }
 
     /** Handles queue.declare of a direct reply-to address, which RPC servers use to check that the caller exists. */
@@ -147,7 +157,7 @@ final class ChannelTopology {
     }
 
     /** Returns the binding key, which defaults to the queue name if the client gives neither a queue nor a key. */
-    private static String bindingKey(String requestedQueue, String queue, String routingKey) {
+    static String bindingKey(String requestedQueue, String queue, String routingKey) {
         return requestedQueue.isEmpty() && routingKey.isEmpty() ? queue : routingKey;
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,14 @@ public interface Definitions {
     /** Submits a change as the internal user. */
     default CompletionStage<Outcome> submit(DefinitionChange change) {
         return submit(change, INTERNAL_AUTHOR);
+    }
+
+    /**
+     * Like {@link #submit}, for several new exchanges, queues and bindings, which take effect together or not at all. An implementation may refuse any batch, so the caller must then submit the changes individually.
+     */
+    default CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
+        return CompletableFuture.completedFuture(
+                Outcome.refused(Outcome.RefusalKind.PRECONDITION_FAILED, "batches are not supported"));
     }
 
     /**

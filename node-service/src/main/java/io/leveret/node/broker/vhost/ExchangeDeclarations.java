@@ -55,24 +55,10 @@ final class ExchangeDeclarations {
         if (image == null) {
             return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> declare(requested, absentError));
         }
-        Map<String, Object> args = exchange.arguments();
-        String alternateKey = PolicyKey.ALTERNATE_EXCHANGE.key();
         ExchangeDefinition existing = image.exchange(exchange.name());
         // An existing exchange is only checked for equivalence, so skip the validation.
-        if (existing == null && args.containsKey(alternateKey) && !(args.get(alternateKey) instanceof String)) {
-            return refused(
-                    BrokerException.Kind.PRECONDITION_FAILED,
-                    "invalid type '" + FieldTableCodec.typeName(args.get(alternateKey)) + "' for arg '" + alternateKey
-                            + "' in exchange " + exchange.name());
-        }
-        if (existing == null && args.get(alternateKey) instanceof String name && !ShortString.fits(name)) {
-            return refused(
-                    BrokerException.Kind.PRECONDITION_FAILED,
-                    "invalid arg '" + alternateKey + "' for exchange " + exchange.name()
-                            + ": exchange name is longer than " + ShortString.BYTES_MAX + " bytes");
-        }
-        Optional<String> invalid = Exchange.validate(exchange);
-        if (existing == null && invalid.isPresent()) {
+        Optional<String> invalid = existing == null ? validateArguments(exchange) : Optional.empty();
+        if (invalid.isPresent()) {
             return refused(BrokerException.Kind.PRECONDITION_FAILED, invalid.get());
         }
         if (exchange.equals(existing)) {
@@ -89,6 +75,21 @@ final class ExchangeDeclarations {
                 : submitter
                         .submit(new DefinitionChange.DeclareExchange(exchange))
                         .thenApply(outcome -> null);
+    }
+
+    /** Validates a new exchange of a known type. Returns the error message, or empty if it is valid. */
+    static Optional<String> validateArguments(ExchangeDefinition exchange) {
+        Map<String, Object> args = exchange.arguments();
+        String alternateKey = PolicyKey.ALTERNATE_EXCHANGE.key();
+        if (args.containsKey(alternateKey) && !(args.get(alternateKey) instanceof String)) {
+            return Optional.of("invalid type '" + FieldTableCodec.typeName(args.get(alternateKey)) + "' for arg '"
+                    + alternateKey + "' in exchange " + exchange.name());
+        }
+        if (args.get(alternateKey) instanceof String name && !ShortString.fits(name)) {
+            return Optional.of("invalid arg '" + alternateKey + "' for exchange " + exchange.name()
+                    + ": exchange name is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        return Exchange.validate(exchange);
     }
 
     /** Declares the delay queue first, so that the exchange never exists without it. */

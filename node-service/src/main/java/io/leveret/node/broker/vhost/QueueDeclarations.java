@@ -22,8 +22,10 @@ import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
 import io.leveret.node.runtime.Cancellable;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,7 +148,7 @@ final class QueueDeclarations {
 
     private CompletionStage<DeclaredQueue> declareOnce(QueueDeclaration requested, String owner) {
         QueueName name = name(requested);
-        if (Names.isReserved(name.value()) && !requested.isServerNamed() && !isStandbyQueue(requested)) {
+        if (hasReservedName(requested)) {
             return refused(Kind.ACCESS_REFUSED, "queue name '" + name.value() + "' contains reserved prefix 'amq.*'");
         }
         QueueOwner queueOwner = requested.isExclusive() ? parseOwner(owner) : null;
@@ -174,6 +176,54 @@ final class QueueDeclarations {
         return submitted.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
                 ? services.queues().whenReady(name).thenApply(ignored -> new DeclaredQueue(name, ZERO_COUNTS))
                 : withCounts(name));
+    }
+
+    private boolean hasReservedName(QueueDeclaration requested) {
+        return Names.isReserved(name(requested).value()) && !requested.isServerNamed() && !isStandbyQueue(requested);
+    }
+
+    /** Returns the change that creates a connection's queue, or null if {@link #declare} would do anything else. */
+    DefinitionChange.@Nullable DeclareQueue planCreation(
+            QueueDeclaration requested, String owner, DefinitionsImage image) {
+        QueueDefinition queue = definition(requested);
+        boolean isCreated = image.queue(queue.name()) == null
+                && exclusives.pendingDeletion(queue.name()) == null
+                && !hasReservedName(requested)
+                && !isStreamProbe(queue)
+                && QueueArguments.validate(queue).isEmpty();
+        return isCreated
+                ? new DefinitionChange.DeclareQueue(queue, requested.isExclusive() ? parseOwner(owner) : null)
+                : null;
+    }
+
+    /** Submits a batch, and completes with true once its queues are ready, or with false if it was refused. */
+    CompletionStage<Boolean> declareAll(List<DefinitionChange> changes, String owner) {
+        if (changes.isEmpty()) {
+            return submitter.awaitPropagation().thenApply(ignored -> true);
+        }
+        CompletionStage<Outcome> submitted = services.definitions().declareAll(changes, submitter.author());
+        List<QueueDefinition> queues = new ArrayList<>();
+        for (DefinitionChange change : changes) {
+            if (change instanceof DefinitionChange.DeclareQueue declare) {
+                queues.add(declare.queue());
+                if (declare.owner() != null) {
+                    exclusives.trackDeclaration(owner, declare.queue().name(), submitted);
+                }
+            }
+        }
+        return submitted
+                .thenCompose(
+                        outcome -> outcome.isRefused() ? CompletableFuture.completedFuture(false) : onCreated(queues))
+                .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
+    }
+
+    private CompletableFuture<Boolean> onCreated(List<QueueDefinition> queues) {
+        queues.forEach(
+                queue -> logArgumentWarnings(queue, services.definitions().image()));
+        return CompletableFuture.allOf(queues.stream()
+                        .map(queue -> services.queues().whenReady(queue.name()).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(ready -> true);
     }
 
     /** Reports invalid arguments, which cannot be refused because earlier releases accepted them. */
@@ -345,7 +395,7 @@ final class QueueDeclarations {
                         .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
     }
 
-    private static boolean isLocked(DefinitionsImage image, QueueName name, String owner) {
+    static boolean isLocked(DefinitionsImage image, QueueName name, String owner) {
         QueueOwner queueOwner = image.owner(name);
         return queueOwner != null && !queueOwner.equals(parseOwner(owner));
     }

@@ -171,6 +171,12 @@ public final class VirtualHost {
                 : queues.declareExisting(request, owner, absentError);
     }
 
+    /** Starts a batch of a connection's declarations, or returns null if the local definitions may be stale. */
+    public @Nullable DeclarationBatch newBatch(String owner) {
+        DefinitionsImage image = services.definitions().currentImage();
+        return image == null ? null : new DeclarationBatch(queues, declareCount, owner, image);
+    }
+
     /** Handles a passive queue.declare. */
     public CompletionStage<DeclaredQueue> declareQueuePassive(String queue, String owner) {
         return queues.declarePassive(queueName(queue), owner);

@@ -4,6 +4,8 @@ import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.clients.ClientErrorMapper;
 import io.leveret.node.clients.ConnectionContext;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -83,6 +85,18 @@ public final class ChannelCommands {
     public void runFirst(List<?> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             backlog.addFirst(steps.get(i));
+        }
+    }
+
+    /** Returns a view of the commands that follow the running one. */
+    public Collection<Object> waiting() {
+        return Collections.unmodifiableCollection(backlog);
+    }
+
+    /** Drops the next commands, whose work the running command has done. */
+    public void skip(int count) {
+        for (int i = 0; i < count; i++) {
+            backlog.poll();
         }
     }
 

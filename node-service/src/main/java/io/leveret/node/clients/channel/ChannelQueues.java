@@ -1,6 +1,7 @@
 package io.leveret.node.clients.channel;
 
 import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.vhost.DeclarationBatch;
 import io.leveret.node.broker.vhost.DeclaredQueue;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.clients.ConnectionContext;
@@ -37,6 +38,13 @@ public final class ChannelQueues {
             }
             channel.await(declared, onDone);
         });
+    }
+
+    /** Commits declarations whose permissions were checked. The callback receives false if none took effect. */
+    public void commit(DeclarationBatch batch, Consumer<Boolean> onDone) {
+        CompletionStage<Boolean> committed = publisher.afterPublishes(batch::commit);
+        committed.whenComplete((result, error) -> context.executor().run(this::deleteQueuesIfClosed));
+        channel.await(committed, onDone);
     }
 
     /** Deletes the exclusive queues again if the connection closed while one of them was being declared. */

@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.runtime.HeapBudget;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +37,7 @@ public final class ChangeProposer {
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
         String refusal = PassiveGuard.refusalReason(change, store.image());
         if (refusal != null) {
-            return CompletableFuture.completedFuture(Outcome.refused(RefusalKind.PRECONDITION_FAILED, refusal));
+            return refused(refusal);
         }
         DefinitionChange inner =
                 change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
@@ -45,6 +46,33 @@ public final class ChangeProposer {
                 inner,
                 store.cluster(),
                 () -> propose(inner instanceof DefinitionChange.DeclareQueue ? inner : change, author));
+    }
+
+    /** Proposes declarations as one command. Refused until all nodes support that. */
+    public CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
+        ClusterImage image = store.cluster();
+        if (!new FeatureFlags(image).isEnabled(Feature.DECLARATION_BATCHES)) {
+            return refused("feature flag " + Feature.DECLARATION_BATCHES.flag() + " is not enabled");
+        }
+        List<ClusterCommand> steps = new ArrayList<>();
+        ClusterImage planned = image;
+        for (DefinitionChange change : declarations) {
+            String refusal = PassiveGuard.refusalReason(change, planned.definitions());
+            if (refusal != null) {
+                return refused(refusal);
+            }
+            ClusterCommand step = change instanceof DefinitionChange.DeclareQueue declare
+                    ? declareCommand(declare, planned)
+                    : new ClusterCommand.Define(change);
+            steps.add(step);
+            // The placement of a queue depends on the load that the earlier ones add.
+            planned = planned.apply(planned.index() + 1, step).image();
+        }
+        return limits.admitAll(declarations, image, () -> proposer.apply(new ClusterCommand.DeclareAll(steps), author));
+    }
+
+    private static CompletionStage<Outcome> refused(String reason) {
+        return CompletableFuture.completedFuture(Outcome.refused(RefusalKind.PRECONDITION_FAILED, reason));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {

@@ -23,11 +23,21 @@ public sealed interface ClusterCommand {
                 || this instanceof TakeOver;
     }
 
+    /** Whether the command carries a {@link DefinitionChange}, as opposed to a decision about nodes or replicas. */
+    default boolean isDefinitionChange() {
+        return this instanceof Define || this instanceof Declare || this instanceof DeclareAll;
+    }
+
     /** Applies a definition change other than a queue declaration, for which there is {@link Declare}. */
     record Define(DefinitionChange change) implements ClusterCommand {}
 
     /** Declares a queue on the given nodes, leader first. Nodes that can no longer hold a queue are skipped. */
     record Declare(DefinitionChange.DeclareQueue change, List<NodeName> replicas) implements ClusterCommand {}
+
+    /**
+     * Applies {@link Declare} and {@link Define} commands in order, or none of them if one is refused or one of the queues exists. Each step takes its own index. Requires {@link Feature#DECLARATION_BATCHES}.
+     */
+    record DeclareAll(List<ClusterCommand> steps) implements ClusterCommand {}
 
     /** Creates the initial definitions of a new cluster. Only the first such command takes effect. */
     record Form(List<DefinitionChange> changes) implements ClusterCommand {}

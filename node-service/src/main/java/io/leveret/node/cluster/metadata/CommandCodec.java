@@ -216,6 +216,11 @@ public final class CommandCodec {
                     out.putFlag(c.ifEmpty());
                 },
                 in -> new ClusterCommand.DeleteChecked(in.getVarint(), in.getVarint(), in.getFlag()));
+        register(
+                33,
+                ClusterCommand.DeclareAll.class,
+                (out, c) -> out.putList(c.steps(), CommandCodec::write),
+                in -> new ClusterCommand.DeclareAll(in.getList(CommandCodec::read)));
     }
 
     private static void registerClusterCommands() {

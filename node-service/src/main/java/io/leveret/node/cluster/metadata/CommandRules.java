@@ -53,6 +53,7 @@ final class CommandRules {
                     (edit, c) -> V1MetadataRules.apply(edit, c.command(), v1Command -> apply(edit, v1Command))),
             rule(Define.class, CommandRules::define),
             rule(Declare.class, CommandRules::declare),
+            rule(ClusterCommand.DeclareAll.class, CommandRules::declareAll),
             rule(Form.class, CommandRules::formCluster),
             rule(NodeUp.class, (edit, c) -> NodeRules.applyNodeUp(edit, c, Map.of())),
             rule(ClusterCommand.NodeBack.class, (edit, c) -> NodeRules.applyNodeUp(edit, c.up(), c.replicas())),
@@ -152,6 +153,26 @@ final class CommandRules {
                 false,
                 replicas));
         return applied.outcome();
+    }
+
+    private static Outcome declareAll(ClusterEdit edit, ClusterCommand.DeclareAll command) {
+        // An edit cannot be undone, so try the steps on a copy first.
+        Outcome trial = applyUntilRefused(new ClusterEdit(edit.image(), edit.index), command.steps());
+        return trial.isRefused() ? trial : applyUntilRefused(edit, command.steps());
+    }
+
+    private static Outcome applyUntilRefused(ClusterEdit edit, List<ClusterCommand> steps) {
+        for (ClusterCommand step : steps) {
+            edit.index++;
+            Outcome outcome = apply(edit, step);
+            if (outcome.isRefused()) {
+                return outcome;
+            }
+            if (step instanceof Declare && outcome.kind() != Outcome.Kind.CREATED) {
+                return stale("a queue was declared concurrently");
+            }
+        }
+        return Outcome.CREATED;
     }
 
     private static boolean isOwnerLive(ClusterEdit edit, QueueOwner owner) {

@@ -14,9 +14,11 @@ import io.leveret.node.broker.definitions.HeapEstimate;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.runtime.HeapBudget;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -84,7 +86,19 @@ public final class DefinitionLimits implements MetadataListener {
         long addedBytes = estimateAddedBytes(change);
         String violation = addedBytes == 0
                 ? checkSettingLimits(change, image.definitions())
-                : checkHeapLimit(addedBytes, change, image);
+                : checkHeapLimit(addedBytes, () -> isNew(change, image.definitions()), image);
+        return proposeUnless(violation, addedBytes, proposal);
+    }
+
+    /** Proposes new exchanges, queues and bindings if all of them fit, and refuses them otherwise. */
+    CompletionStage<Outcome> admitAll(
+            List<DefinitionChange> declarations, ClusterImage image, Supplier<CompletionStage<Outcome>> proposal) {
+        long addedBytes = sum(declarations, DefinitionLimits::estimateAddedBytes);
+        return proposeUnless(checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
+    }
+
+    private CompletionStage<Outcome> proposeUnless(
+            @Nullable String violation, long addedBytes, Supplier<CompletionStage<Outcome>> proposal) {
         if (violation != null) {
             return CompletableFuture.completedFuture(
                     Outcome.refused(Outcome.RefusalKind.PRECONDITION_FAILED, violation));
@@ -102,12 +116,12 @@ public final class DefinitionLimits implements MetadataListener {
                 + (long) VHOST_BYTES * image.definitions().vhosts().size();
     }
 
-    private @Nullable String checkHeapLimit(long addedBytes, DefinitionChange change, ClusterImage image) {
+    private @Nullable String checkHeapLimit(long addedBytes, BooleanSupplier isNew, ClusterImage image) {
         long limit = HeapBudget.DEFINITIONS.limitGivenUsage(clientBytes.getAsLong(), heapBytes);
         String description = limit < HeapBudget.DEFINITIONS.bytesFor(heapBytes)
                 ? "the heap that its clients leave"
                 : "half of its heap";
-        return usedBytes(image) + proposedBytes.get() + addedBytes > limit && isNew(change, image.definitions())
+        return usedBytes(image) + proposedBytes.get() + addedBytes > limit && isNew.getAsBoolean()
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
                         + (limit >> 20) + " MiB, " + description + ". Delete some, or raise -Xmx"
                 : null;

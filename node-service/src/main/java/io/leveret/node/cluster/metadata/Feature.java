@@ -101,7 +101,10 @@ public enum Feature {
     /** An older node cannot store a pause, and would continue to deliver. */
     QUEUE_PAUSE("Pause and resume the deliveries of a queue"),
     /** An older node cannot decode the state of a queue that has pending dead letters but no reservation. */
-    PENDING_DEAD_LETTERS("Replicate which messages of a classic queue wait for their dead-letter targets");
+    PENDING_DEAD_LETTERS("Replicate which messages of a classic queue wait for their dead-letter targets"),
+
+    /** An older node cannot apply {@link ClusterCommand.DeclareAll}. */
+    DECLARATION_BATCHES("Commit consecutive no-wait declarations together");
 
     private final String description;
 

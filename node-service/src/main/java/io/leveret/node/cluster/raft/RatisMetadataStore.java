@@ -358,7 +358,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     private void catchUp(ClusterCommand command, LogPosition position) {
         whenApplied(position);
-        if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
+        if (!command.isDefinitionChange()) {
             clusterUpToDate();
         }
     }
@@ -433,11 +433,18 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** Submits a change, and completes only when it is visible on all nodes. Internal commands do not wait for that. */
     @Override
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-        return changeProposer
-                .submit(change, author)
-                .thenCompose(outcome -> outcome.isRefused()
-                        ? CompletableFuture.completedFuture(outcome)
-                        : whenPropagated().thenApply(ignored -> outcome));
+        return changeProposer.submit(change, author).thenCompose(this::propagate);
+    }
+
+    @Override
+    public CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
+        return changeProposer.declareAll(declarations, author).thenCompose(this::propagate);
+    }
+
+    private CompletionStage<Outcome> propagate(Outcome outcome) {
+        return outcome.isRefused()
+                ? CompletableFuture.completedFuture(outcome)
+                : whenPropagated().thenApply(ignored -> outcome);
     }
 
     @Override

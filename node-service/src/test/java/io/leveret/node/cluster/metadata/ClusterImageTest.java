@@ -196,6 +196,7 @@ class ClusterImageTest {
         all.add(new ClusterCommand.Evict(n("a"), 2, n("z")));
         all.add(new ClusterCommand.TakeOver(n("a"), 2));
         all.add(new ClusterCommand.DeleteChecked(300, 2, true));
+        all.add(new ClusterCommand.DeclareAll(List.of(vhost("v"), vhost("w"))));
         all.add(new ClusterCommand.ChangeMember(300, n("a"), true));
         all.add(new ClusterCommand.DeleteTransientExchanges(Map.of(n("a"), 2L, n("z"), 300L)));
         all.add(new ClusterCommand.NodeBack(

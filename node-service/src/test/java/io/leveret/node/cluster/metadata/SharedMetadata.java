@@ -70,6 +70,7 @@ public final class SharedMetadata {
     public synchronized Outcome apply(ClusterCommand command) {
         ClusterImage.Applied applied = image.apply(++index, command);
         image = applied.image();
+        index = image.index();
         for (Node each : nodes) {
             each.hear(new Entry(applied.image(), applied.delta()));
         }
@@ -258,6 +259,11 @@ public final class SharedMetadata {
         @Override
         public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
             return changes.submit(change, author);
+        }
+
+        @Override
+        public CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
+            return changes.declareAll(declarations, author);
         }
 
         private NodeName home(DefinitionChange.DeclareQueue declare) {
