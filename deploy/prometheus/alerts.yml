@@ -258,7 +258,7 @@ groups:
             limit of open files.
 
       - alert: LeveretMessagesDiscarded
-        expr: rate(leveret_messages_discarded_total{reason!="unroutable"}[5m]) > 0
+        expr: rate(leveret_messages_discarded_total{reason!~"unroutable|queue_auto_deleted"}[5m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

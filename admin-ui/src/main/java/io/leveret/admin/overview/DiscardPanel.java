@@ -24,6 +24,15 @@ public record DiscardPanel(List<Row> rows, boolean isFull, String gap) {
             return item.name().isEmpty() ? Formats.DEFAULT_EXCHANGE : item.name();
         }
 
+        /** A deleted queue has no page, and cannot be silenced. */
+        public boolean isDeleted() {
+            return item.type().equals(DiscardSummary.DELETED_QUEUE);
+        }
+
+        public String type() {
+            return item.type().replace('_', ' ');
+        }
+
         public String link() {
             return item.isExchange() ? Paths.exchange(item.vhost(), name()) : Paths.queue(item.vhost(), name());
         }

@@ -12,6 +12,7 @@ import io.leveret.node.bridge.shovel.StaticShovelPlanner;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
+import io.leveret.node.broker.discard.DeletedQueueLog;
 import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.move.MessageMoveManager;
@@ -122,6 +123,7 @@ final class BrokerComponents {
     final LocalStatistics statistics;
     final LocalLeaders leaders;
     final UnroutableLog unroutable;
+    final DeletedQueueLog deletedQueues;
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
@@ -141,6 +143,8 @@ final class BrokerComponents {
         queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
         unroutable = newUnroutableLog();
+        deletedQueues = deps.replicas().outcomes().deletedQueues();
+        deps.store().addListener(deletedQueues);
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
         permissions = new Permissions(store);

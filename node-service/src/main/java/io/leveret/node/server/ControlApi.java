@@ -173,7 +173,9 @@ final class ControlApi {
         new QueueResource(resources, leaders, queues).addTo(routes);
         new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
-        new DiagnosisResource(resources, running(broker -> broker.unroutable), clock).addTo(routes);
+        new DiagnosisResource(
+                        resources, running(broker -> broker.unroutable), running(broker -> broker.deletedQueues), clock)
+                .addTo(routes);
         new SilenceResource(resources, clock).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new RouteExplanationResource(resources, vhosts).addTo(routes);

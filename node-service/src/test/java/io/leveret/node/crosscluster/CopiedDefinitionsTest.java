@@ -61,6 +61,24 @@ class CopiedDefinitionsTest extends TwoClusters {
     }
 
     @Test
+    void aCopyDoesNotClaimToKnowAllOutcomes() throws Exception {
+        Channel active = channel(first);
+        declare(active, "q", Map.of("x-max-length", 1));
+        publish(active, "q", 0, 3);
+        follow(second, first);
+        JsonNode passive = get(second, "/queues/$/q/outcomes");
+        assertThat(get(first, "/queues/$/q/outcomes").path("copy").asBoolean()).isFalse();
+
+        cutLink();
+        promote(second);
+
+        assertThat(List.of(passive, get(second, "/queues/$/q/outcomes"))).allSatisfy(outcomes -> {
+            assertThat(outcomes.path("since_creation").asBoolean()).isFalse();
+            assertThat(outcomes.path("copy").asBoolean()).isTrue();
+        });
+    }
+
+    @Test
     void deletionProtectionFollowsOnceAllPassiveNodesSupportIt() {
         first.define(FeatureFlags.changeToEnable(Feature.VHOST_PROTECTION.flag()));
         ok(first, "POST", "/vhosts/$/deletion/protection", "");

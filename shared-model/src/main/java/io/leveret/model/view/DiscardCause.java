@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The setting that is responsible for a discard, as it was at that time.
  *
  * @param source {@code policy}, {@code operator_policy}, {@code argument}, {@code message} for a property of the
- *     message, or {@code unset} if the message was discarded because the setting is missing
+ *     message, {@code queue} for a property of the queue, or {@code unset} if the message was discarded because the
+ *     setting is missing
  * @param policy the name of the policy or operator policy; absent for other sources
  * @param key the policy key, argument or property
  * @param value its value; absent if it is unset. For a property, only the sample of a message that was read has it.
@@ -22,6 +23,7 @@ public record DiscardCause(
     public static final String OPERATOR_POLICY = "operator_policy";
     public static final String ARGUMENT = "argument";
     public static final String MESSAGE = "message";
+    public static final String QUEUE = "queue";
     public static final String UNSET = "unset";
 
     /** Returns the cause for a message that has expired by its own TTL. */
@@ -42,6 +44,7 @@ public record DiscardCause(
             case OPERATOR_POLICY -> setting + " in operator policy '" + policy + "'";
             case ARGUMENT -> "argument " + setting;
             case MESSAGE -> "message property " + setting;
+            case QUEUE -> "queue property " + setting;
             case UNSET -> "no " + key;
             default -> setting;
         };

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The recent discards of one queue or exchange for one reason.
  *
  * @param vhost the name of the vhost
- * @param type {@code queue} or {@code exchange}
+ * @param type {@code queue}, {@code deleted_queue} or {@code exchange}
  * @param name the name of the queue or exchange
  * @param reason why the messages were discarded or declined, such as {@code maxlen}
  * @param messages their number, since the last hour without any
@@ -32,6 +32,8 @@ public record DiscardSummary(
         @JsonProperty("sustained") boolean isSustained,
         @Nullable DiscardCause cause,
         @Nullable String target) {
+    public static final String DELETED_QUEUE = "deleted_queue";
+
     /** Exchanges lead, because no other list has their diagnosis. Declined publishes lose nothing, so they go last. */
     public static final Comparator<DiscardSummary> WORST_FIRST = Comparator.comparing(
                     DiscardSummary::isDiagnosedExchange)

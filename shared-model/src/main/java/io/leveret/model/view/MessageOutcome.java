@@ -12,6 +12,7 @@ public enum MessageOutcome {
     MOVED(Category.REMOVED, "Moved by an operator"),
     DELETED(Category.REMOVED, "Deleted by an operator"),
     PURGED(Category.REMOVED, "Purged"),
+    QUEUE_DELETED(Category.REMOVED, "Queue deleted on request"),
     /** An earlier leader or the active cluster has removed the message, or the queue had it twice after a failover. */
     RECONCILED(Category.REMOVED, "Settled on another replica"),
     EXPIRED(Category.DISCARDED, "Expired"),
@@ -22,6 +23,8 @@ public enum MessageOutcome {
     TARGET_MISSING(Category.DISCARDED, "No dead-letter target"),
     TARGET_FULL(Category.DISCARDED, "Target queue full"),
     CORRUPT(Category.DISCARDED, "Corrupt on every replica"),
+    QUEUE_EXPIRED(Category.DISCARDED, "Unused queue expired"),
+    QUEUE_AUTO_DELETED(Category.DISCARDED, "Temporary queue deleted"),
     UNROUTABLE(Category.DISCARDED, "Unroutable"),
     REFUSED(Category.DECLINED, "Refused by the full queue"),
     OVERLOADED(Category.DECLINED, "Refused while replicas lag"),

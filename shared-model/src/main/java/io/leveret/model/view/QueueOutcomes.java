@@ -8,7 +8,8 @@ import java.util.Map;
  * {@code removed + discarded + messages}. The maps omit zeros.
  *
  * @param sinceMillis when the leader began to count, in milliseconds since the epoch
- * @param isSinceCreation false after a restart or a change of leader, when earlier outcomes are unknown
+ * @param isSinceCreation false after a restart or a change of leader, and for a copy, when some outcomes are unknown
+ * @param isCopy whether the queue has been passive under this leader, which does not know what the active cluster discarded
  * @param initial the number of messages in the queue when the leader began to count
  * @param received the number of messages that were published, dead-lettered, moved or restored to the queue
  * @param recovered the number of messages that came from a former leader's replica, or from the active cluster
@@ -21,6 +22,7 @@ import java.util.Map;
 public record QueueOutcomes(
         @JsonProperty("since") long sinceMillis,
         @JsonProperty("since_creation") boolean isSinceCreation,
+        @JsonProperty("copy") boolean isCopy,
         long initial,
         long received,
         long recovered,
@@ -37,6 +39,15 @@ public record QueueOutcomes(
             case DECLINED -> declined;
         };
         return counts.getOrDefault(outcome.word(), 0L);
+    }
+
+    /** Returns the text that follows the time since which the leader counts. */
+    public String describeStart() {
+        if (isSinceCreation) {
+            return "when the queue was declared";
+        }
+        return "when its leader started. Earlier outcomes are unknown"
+                + (isCopy ? ", as are the active cluster's discards while this copy was passive" : "");
     }
 
     public long totalIn() {

@@ -50,10 +50,17 @@ class MissingMessagesIT {
             channel = connection.createChannel();
             channel.confirmSelect();
             loseMessages();
+            loseQueues(cluster);
             operator.logsIn();
             for (Loss loss : LOSSES) {
                 findExplanation(operator, loss);
             }
+            operator.opens("/");
+            operator.clicks("Show all discards");
+            operator.reads(
+                    "tr[data-reason=queue_expired]", "reports", "deleted queue", "expires = 1 in policy 'reports'");
+            operator.reads("tr[data-reason=queue_auto_deleted]", "replies", "queue property auto_delete");
+            photograph(operator, "discards-list");
             operator.opens("/");
             photograph(operator, "discards-overview");
             operator.opens("/queues/%2F/prices");
@@ -104,6 +111,14 @@ class MissingMessagesIT {
         }
         channel.exchangeDeclare(EXCHANGE, "topic", true);
         publish(EXCHANGE, "order." + Character.toString(0x202e) + "paid", new AMQP.BasicProperties.Builder());
+    }
+
+    private void loseQueues(Cluster cluster) throws Exception {
+        fill("reports", Map.of());
+        cluster.policy("reports", "^reports$", "{\"expires\":1}");
+        channel.queueDeclare("replies", true, false, true, Map.of());
+        publish("", "replies", new AMQP.BasicProperties.Builder());
+        channel.basicCancel(channel.basicConsume("replies", false, (tag, delivery) -> {}, tag -> {}));
     }
 
     private void fill(String queue, Map<String, Object> arguments) throws Exception {

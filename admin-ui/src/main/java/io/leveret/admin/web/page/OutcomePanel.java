@@ -89,10 +89,7 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
         Samples samples =
                 rows.isEmpty() ? Samples.NONE : fetchSamples(queries, vhost, QueueOperations.DISCARDS.at(vhost, name));
         rows.addAll(toRows(vhost, counts.removed(), null, Map.of()));
-        String period = since(counts.sinceMillis())
-                + (counts.isSinceCreation()
-                        ? ", when the queue was created."
-                        : ", when its leader started. Earlier outcomes are unknown.");
+        String period = since(counts.sinceMillis()) + ", " + counts.describeStart() + ".";
         return new OutcomePanel(describeBalance(counts), period, rows, samples);
     }
 

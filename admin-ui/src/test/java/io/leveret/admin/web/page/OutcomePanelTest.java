@@ -31,6 +31,7 @@ class OutcomePanelTest extends AdminTest {
                 new QueueOutcomes(
                         0,
                         false,
+                        false,
                         5,
                         240,
                         1,

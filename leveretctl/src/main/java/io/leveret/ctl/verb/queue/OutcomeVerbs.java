@@ -12,6 +12,7 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.QueueOutcomes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,10 +62,8 @@ public final class OutcomeVerbs {
     }
 
     private static void printBalance(Invocation call, JsonNode outcomes) {
-        call.print("Counted since " + formatTime(outcomes.path("since"))
-                + (outcomes.path("since_creation").asBoolean(false)
-                        ? ", when the queue was declared"
-                        : ", when its leader started. Earlier outcomes are unknown"));
+        call.print("Counted since " + formatTime(outcomes.path("since")) + ", "
+                + ControlClient.JSON.treeToValue(outcomes, QueueOutcomes.class).describeStart());
         printCount(call, outcomes.path("initial"), "in the queue then");
         printCount(call, outcomes.path("received"), "received");
         if (outcomes.path("recovered").asLong(0) > 0) {

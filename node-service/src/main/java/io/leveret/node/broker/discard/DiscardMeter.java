@@ -14,7 +14,7 @@ public final class DiscardMeter {
     private static final long SAMPLE_INTERVAL_MILLIS = 1_000;
 
     /** Long enough for an operator to find a single burst after a message is missed. */
-    private static final long RETENTION_MILLIS = 3_600_000;
+    static final long RETENTION_MILLIS = 3_600_000;
 
     private final MessageOutcome reason;
     private long runStart;

@@ -4,6 +4,8 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,10 @@ public interface OutcomeRecorder {
 
     /** Returns the stored samples, newest first. */
     List<DiscardView> samples();
+
+    /** Keeps reporting a deleted queue's earlier discards, and the {@code count} messages that were deleted with it. */
+    void retainAfterDeletion(
+            MessageOutcome reason, long count, List<RecentDiscards> earlier, DefinitionsImage lastImage);
 
     /** Frees the samples. */
     void close();

@@ -3,11 +3,13 @@ package io.leveret.node.broker.discard;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
@@ -28,6 +30,7 @@ public final class OutcomeRegistry {
     private final Supplier<DefinitionsImage> definitions;
     private final NodeClock clock;
     private final DiscardSamples samples;
+    private final DeletedQueueLog deletedQueues;
     private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private final List<LongAdder> totals =
             Stream.of(MessageOutcome.values()).map(outcome -> new LongAdder()).toList();
@@ -38,6 +41,7 @@ public final class OutcomeRegistry {
         this.definitions = definitions;
         this.clock = clock;
         this.samples = samples;
+        this.deletedQueues = new DeletedQueueLog(clock);
     }
 
     /** Returns the count since the broker started, including queues that have since moved or been deleted. */
@@ -48,6 +52,10 @@ public final class OutcomeRegistry {
     /** Returns the store of samples, which the node's exchanges share. */
     public DiscardSamples sampleStore() {
         return samples;
+    }
+
+    public DeletedQueueLog deletedQueues() {
+        return deletedQueues;
     }
 
     /** Creates the recorder for one leadership of a queue. */
@@ -101,7 +109,10 @@ public final class OutcomeRegistry {
 
         @Override
         public @Nullable DiscardCause findCause(PolicyKey key, @Nullable Message message) {
-            DefinitionsImage image = definitions.get();
+            return findCause(key, message, definitions.get());
+        }
+
+        private @Nullable DiscardCause findCause(PolicyKey key, @Nullable Message message, DefinitionsImage image) {
             CauseResolver resolver = cachedResolver == null ? null : cachedResolver.get();
             if (resolver == null || !resolver.isBasedOn(image)) {
                 QueueDefinition definition = image.queue(queue);
@@ -118,6 +129,24 @@ public final class OutcomeRegistry {
         @Override
         public List<DiscardView> samples() {
             return samples.get(this);
+        }
+
+        @Override
+        public void retainAfterDeletion(
+                MessageOutcome reason, long count, List<RecentDiscards> earlier, DefinitionsImage lastImage) {
+            if (definitions.get().vhost(queue.vhost()) == null
+                    || lastImage.isSilenced(
+                            queue.vhost(), queue.value(), DiagnosisKind.DISCARDING, clock.currentTimeMillis())) {
+                return;
+            }
+            earlier.forEach(discards -> deletedQueues.add(queue, discards));
+            if (count > 0) {
+                String property = lastImage.owner(queue) == null ? "auto_delete" : "exclusive";
+                DiscardCause cause = reason == MessageOutcome.QUEUE_EXPIRED
+                        ? findCause(PolicyKey.EXPIRES, null, lastImage)
+                        : new DiscardCause(DiscardCause.QUEUE, null, property, null);
+                deletedQueues.add(queue, new RecentDiscards(reason, count, 0, 0, 0, cause, null));
+            }
         }
 
         @Override

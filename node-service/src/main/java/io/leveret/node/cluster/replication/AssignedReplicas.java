@@ -158,7 +158,8 @@ final class AssignedReplicas {
 
     private void close(LocalReplica replica, boolean isDeleted) {
         replicas.remove(replica);
-        replica.executor().execute(() -> replica.close(isDeleted));
+        DefinitionsImage beforeDeletion = isDeleted ? configured : null;
+        replica.executor().execute(() -> replica.close(beforeDeletion));
     }
 
     private LocalReplica open(QueuePlacement placement, Replica assigned, ClusterImage image) {

@@ -2,7 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.queue.Subscriber;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -257,8 +257,12 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Closes this replica and drops its journal stream. If the queue was deleted, also cancels its consumers. */
-    void close(boolean isDeleted) {
+    /**
+     * Closes this replica and drops its journal stream.
+     *
+     * @param beforeDeletion the last definitions that have the queue, or null if it has not been deleted
+     */
+    void close(@Nullable DefinitionsImage beforeDeletion) {
         components.executor().assertInExecutor();
         if (isClosed) {
             return;
@@ -266,8 +270,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         isClosed = true;
         Leadership current = leadership;
         if (current != null) {
-            if (isDeleted) {
-                current.queue().cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
+            if (beforeDeletion != null) {
+                current.onDeleted(beforeDeletion);
             }
             stopLeading(current);
         }

@@ -10,7 +10,9 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardList;
+import io.leveret.model.view.DiscardSummary;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.model.view.QueueOutcomes;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -250,6 +253,69 @@ class MessageOutcomesTest {
         publish("later", "unbound", properties().headers(Map.of("x-delay", 1)));
         awaitCounts(QueueKind.DELAY_PREFIX + "later", Map.of("released", 1L, "unroutable", 1L));
         assertThat(unroutable("later")).containsExactly(1L, 0L);
+    }
+
+    private static void awaitDeletedQueue(String name, Tuple... expected) {
+        await().untilAsserted(() -> assertThat(Json.MAPPER
+                        .readValue(
+                                node.ask("POST", "/queue-list/diagnoses", "{\"limit\":1000}")
+                                        .body(),
+                                DiagnosisList.class)
+                        .discards()
+                        .items())
+                .filteredOn(item -> item.name().equals(name) && item.type().equals(DiscardSummary.DELETED_QUEUE))
+                .map(
+                        DiscardSummary::reason,
+                        DiscardSummary::messages,
+                        item -> item.cause().describe())
+                .containsExactlyInAnyOrder(expected));
+    }
+
+    @Test
+    void anExpiredQueueIsReportedWithItsEarlierDiscards() throws Exception {
+        fill("unused.quiet", Map.of(), 1);
+        send(
+                "PUT",
+                "/policies/%2F/quiet",
+                "{'pattern':'^unused.quiet','definition':{'expires':1,'diagnosis-period':0}}");
+        await().until(() -> node.get("/queues/%2F/unused.quiet").status() == 404);
+        fill("unused", Map.of("x-max-length", 2), 3);
+        awaitDiscard("unused", "maxlen", "m1", "argument x-max-length = 2");
+        send("PUT", "/policies/%2F/cleanup", "{'pattern':'^unused$','definition':{'expires':1}}");
+
+        awaitDeletedQueue(
+                "unused",
+                tuple("queue_expired", 2L, "expires = 1 in policy 'cleanup'"),
+                tuple("maxlen", 1L, "argument x-max-length = 2"));
+        awaitDeletedQueue("unused.quiet");
+    }
+
+    @Test
+    void anAutoDeletedQueueIsReportedButARequestedDeletionIsNot() throws Exception {
+        for (String queue : List.of("unwanted", "abandoned")) {
+            channel.queueDeclare(queue, true, false, true, Map.of());
+            publish("", queue, properties());
+            publish("", queue, properties());
+        }
+        channel.queueDelete("unwanted");
+        channel.basicAck(fetch("abandoned"), false);
+        channel.basicCancel(channel.basicConsume("abandoned", false, (tag, delivery) -> {}, tag -> {}));
+
+        awaitDeletedQueue("abandoned", tuple("queue_auto_deleted", 1L, "queue property auto_delete"));
+        awaitDeletedQueue("unwanted");
+    }
+
+    @Test
+    void deletedQueuesWithGeneratedNamesAreSummed() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort);
+        try (Connection owner = factory.newConnection()) {
+            for (int i = 0; i < 3; i++) {
+                publish("", owner.createChannel().queueDeclare().getQueue(), properties());
+            }
+        }
+
+        awaitDeletedQueue("amq.gen-*", tuple("queue_auto_deleted", 3L, "queue property exclusive"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.model.view.QueueOutcomes;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.discard.DiscardMeter;
 import io.leveret.node.broker.discard.OutcomeRecorder;
@@ -39,6 +40,7 @@ public final class MessageLedger {
     private QueueSettings settings;
     private @Nullable OutcomeRecorder recorder;
     private boolean isSinceCreation;
+    private boolean isCopy;
     private long receivedCount;
     private long recoveredCount;
     private boolean hasAppliedOwnTtl;
@@ -66,6 +68,20 @@ public final class MessageLedger {
 
     void configure(QueueSettings newSettings) {
         settings = newSettings;
+    }
+
+    /** Called while the queue is passive, and therefore misses what the active cluster discards. */
+    public void markAsCopy() {
+        isCopy = true;
+    }
+
+    /** Counts the messages that are deleted with the queue, which {@code lastImage} still defines. */
+    void onQueueDeleted(MessageOutcome outcome, DefinitionsImage lastImage) {
+        long count = deps.state().live().count();
+        add(outcome, count);
+        if (recorder != null && outcome.category() == MessageOutcome.Category.DISCARDED && periodMillis() > 0) {
+            recorder.retainAfterDeletion(outcome, count, recentDiscards(), lastImage);
+        }
     }
 
     void onReceived() {
@@ -257,7 +273,8 @@ public final class MessageLedger {
     private QueueOutcomes toOutcomes(Map<String, DiscardCause> causes) {
         return new QueueOutcomes(
                 sinceMillis,
-                isSinceCreation,
+                isSinceCreation && !isCopy,
+                isCopy,
                 initialCount,
                 receivedCount,
                 recoveredCount,

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
@@ -508,6 +509,13 @@ public final class QueueLeader {
         components.close();
         loop.failGets();
         live.markAllReady();
+    }
+
+    /** Ends the leadership of a deleted queue, which {@code lastImage} still defines, and counts its messages. */
+    public void onDeleted(MessageOutcome outcome, DefinitionsImage lastImage) {
+        settleBatch.flush();
+        ledger().onQueueDeleted(outcome, lastImage);
+        cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
     }
 
     /** Ends the leadership, and cancels all subscriptions with the given reason. */

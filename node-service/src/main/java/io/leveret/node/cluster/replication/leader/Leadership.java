@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -182,8 +183,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
         restoreHandler.start();
         conditionalDeleter.start();
-        queue.setPaused(policy.isPaused());
-        queue.setRecordingAge(policy.recordsAge());
+        configureQueue(policy);
         driver.start(context.isPaused(), policy.duplicates());
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
@@ -231,10 +231,17 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         restoreHandler.configure(policy.queue());
         queue.configure(policy.duplicates());
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
-        queue.setPaused(policy.isPaused());
-        queue.setRecordingAge(policy.recordsAge());
+        configureQueue(policy);
         driver.configure(policy.mode());
         autoDelete.configure(policy.mode());
+    }
+
+    private void configureQueue(QueuePolicy policy) {
+        queue.setPaused(policy.isPaused());
+        queue.setRecordingAge(policy.recordsAge());
+        if (policy.mode() == QueueMode.PASSIVE) {
+            queue.ledger().markAsCopy();
+        }
     }
 
     public void onOriginMessage(OriginMessage.ToLeader message) {
@@ -470,6 +477,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         admission.close(); // first, because the next call may throw, and other queues share the send windows
         queue.cancelAndClose(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
         close();
+    }
+
+    /** Cancels the consumers of the deleted queue, which {@code lastImage} still defines. */
+    public void onDeleted(DefinitionsImage lastImage) {
+        deleter.onDeleted(lastImage);
     }
 
     /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */

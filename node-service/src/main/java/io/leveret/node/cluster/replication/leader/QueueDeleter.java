@@ -1,5 +1,7 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.core.LiveMessage;
@@ -122,6 +124,17 @@ final class QueueDeleter implements AutoDelete.Host {
         }
         isDeleting = true;
         context.proposals.delete(replica.incarnation(), epoch);
+    }
+
+    /** Called when the queue has been deleted, whether or not this leader has proposed that. */
+    void onDeleted(DefinitionsImage lastImage) {
+        MessageOutcome outcome = MessageOutcome.QUEUE_DELETED;
+        if (expiryTimer != null) {
+            outcome = MessageOutcome.QUEUE_EXPIRED;
+        } else if (isDeleting || lastImage.owner(replica.name()) != null) {
+            outcome = MessageOutcome.QUEUE_AUTO_DELETED;
+        }
+        queue.onDeleted(outcome, lastImage);
     }
 
     void close() {

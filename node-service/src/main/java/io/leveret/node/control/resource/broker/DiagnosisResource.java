@@ -9,6 +9,7 @@ import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardReport;
 import io.leveret.model.view.DiscardSummary;
+import io.leveret.node.broker.discard.DeletedQueueLog;
 import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -19,6 +20,7 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.QueueDiagnoses;
 import io.leveret.node.runtime.NodeClock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,16 +33,22 @@ import java.util.stream.Stream;
 /** Lists the queues that have a diagnosis. Each node diagnoses the queues that it leads. */
 public final class DiagnosisResource {
 
-    /** A node reports more exchanges than were requested, because their order depends on the sums over all nodes. */
-    private static final int MIN_REPORTED_EXCHANGES = 1_000;
+    /** Exchanges and deleted queues are ordered by the sums over all nodes, so each reports more than requested. */
+    private static final int MIN_PARTIAL_COUNTS = 1_000;
 
     private final ResourceContext resources;
     private final Supplier<UnroutableLog> unroutable;
+    private final Supplier<DeletedQueueLog> deletedQueues;
     private final NodeClock clock;
 
-    public DiagnosisResource(ResourceContext resources, Supplier<UnroutableLog> unroutable, NodeClock clock) {
+    public DiagnosisResource(
+            ResourceContext resources,
+            Supplier<UnroutableLog> unroutable,
+            Supplier<DeletedQueueLog> deletedQueues,
+            NodeClock clock) {
         this.resources = resources;
         this.unroutable = unroutable;
+        this.deletedQueues = deletedQueues;
         this.clock = clock;
     }
 
@@ -100,11 +108,12 @@ public final class DiagnosisResource {
 
     private NodeDiagnoses localList(DiagnosisQuery query) {
         QueueDiagnoses.Findings findings = resources.cluster().localDiagnoses();
-        List<DiscardSummary> dropped = QueueDiagnoses.summarizeUnroutable(
-                unroutable.get().recent(), resources.store().image(), clock.currentTimeMillis());
+        List<DiscardSummary> partialCounts = new ArrayList<>(deletedQueues.get().recent());
+        partialCounts.addAll(QueueDiagnoses.summarizeUnroutable(
+                unroutable.get().recent(), resources.store().image(), clock.currentTimeMillis()));
         List<DiscardSummary> discards = Stream.concat(
                         worst(findings.discards(), query, query.limit()),
-                        worst(dropped, query, Math.max(MIN_REPORTED_EXCHANGES, query.limit())))
+                        worst(partialCounts, query, Math.max(MIN_PARTIAL_COUNTS, query.limit())))
                 .toList();
         List<DiagnosedQueue> queues = findings.queues().stream()
                 .filter(queue -> query.includes(queue.vhost()))
