@@ -1,20 +1,20 @@
 package io.leveret.node.broker.discard;
 
-import java.util.ArrayList;
+import io.leveret.model.QueueName;
+import io.leveret.model.view.DiscardSummary;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
-import io.leveret.model.view.DiscardSummary;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
+import io.leveret.node.runtime.NodeClock;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.leveret.model.view.MessageOutcome;
-import io.leveret.node.runtime.NodeClock;
-import java.util.function.Predicate;
-import io.leveret.model.QueueName;
 import java.util.concurrent.TimeUnit;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
+import java.util.function.Predicate;
 
 /**
  * Keeps the recent discards of queues that expired or were auto-deleted while this node led them. Thread-safe. Must be
@@ -87,7 +87,8 @@ public final class DeletedQueueLog implements DefinitionsListener {
     @Override
     public void onChanged(DefinitionsDelta delta, DefinitionsImage image) {
         if (delta.isReload() || !delta.vhostsDeleted().isEmpty()) {
-            removeIf(queue -> image.vhost(queue.vhost()) == null || delta.vhostsDeleted().contains(queue.vhost()));
+            removeIf(queue ->
+                    image.vhost(queue.vhost()) == null || delta.vhostsDeleted().contains(queue.vhost()));
         }
     }
 

@@ -1,13 +1,13 @@
 package io.leveret.node.broker.discard;
 
-import io.leveret.node.runtime.ManualExecutor;
-import io.leveret.model.view.DiscardSummary;
-import io.leveret.model.view.MessageOutcome;
-import io.leveret.model.QueueName;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.QueueName;
+import io.leveret.model.view.DiscardSummary;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.diagnosis.RecentDiscards;
+import io.leveret.node.runtime.ManualExecutor;
+import org.junit.jupiter.api.Test;
 
 class DeletedQueueLogTest {
     private final ManualExecutor loop = new ManualExecutor();
@@ -24,7 +24,11 @@ class DeletedQueueLogTest {
             add("reply-" + i, MessageOutcome.QUEUE_AUTO_DELETED);
         }
 
-        assertThat(log.recent()).map(DiscardSummary::name).hasSize(DeletedQueueLog.MAX_QUEUES_PER_REASON + 1).contains("orders").doesNotContain("reply-0");
+        assertThat(log.recent())
+                .map(DiscardSummary::name)
+                .hasSize(DeletedQueueLog.MAX_QUEUES_PER_REASON + 1)
+                .contains("orders")
+                .doesNotContain("reply-0");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
+import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.storage.CoalescingTimer;
 import io.leveret.node.cluster.replication.storage.ReplicaLoop;
 import java.util.List;
@@ -17,11 +19,14 @@ import java.util.List;
 final class FlushScheduler {
     private final MirrorStreams streams;
     private final LeaderCore core;
+    private final ReplicaLoop loop;
     private final CoalescingTimer.Task delayedFlush;
     private final CoalescingTimer.Task lazyCommitPoint;
 
     /** Whether a client may be waiting for an event of this batch. Consumer acks only set this in a transaction. */
     private boolean needsImmediateFlush;
+    /** Whether this batch needs an fsync on every replica. Transient traffic must not hasten those of other queues. */
+    private boolean isPersistentPublishPending;
     /** Whether the publish that is being handled may linger. */
     private boolean isLingering;
 
@@ -30,7 +35,7 @@ final class FlushScheduler {
     FlushScheduler(ReplicaComponents replica, MirrorStreams streams, LeaderCore core) {
         this.streams = streams;
         this.core = core;
-        ReplicaLoop loop = replica.disk().loop();
+        this.loop = replica.disk().loop();
         this.delayedFlush = loop.shortDelay().newTask(replica.executor().withErrorHandling(this::flushAll));
         this.lazyCommitPoint =
                 loop.longDelay().newTask(replica.executor().withErrorHandling(this::sendCommitPointIfIdle));
@@ -56,6 +61,9 @@ final class FlushScheduler {
         if (isDeferrable(event)) {
             delayedFlush.schedule();
         } else {
+            Message message = ReplicaRecordCodec.messageOf(event);
+            isPersistentPublishPending |=
+                    message != null && message.isPersistent() && core.state().isDurable();
             flushAtEndOfBatch();
         }
     }
@@ -73,6 +81,10 @@ final class FlushScheduler {
         if (needsImmediateFlush) {
             needsImmediateFlush = false;
             streams.flush(core);
+            if (isPersistentPublishPending) {
+                isPersistentPublishPending = false;
+                loop.onUrgentFlush();
+            }
         }
     }
 
@@ -81,7 +93,7 @@ final class FlushScheduler {
         if (streams.pollActivity()) {
             lazyCommitPoint.schedule();
         } else {
-            flushAll();
+            delayedFlush.schedule();
         }
     }
 

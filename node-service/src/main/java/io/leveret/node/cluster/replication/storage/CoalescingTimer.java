@@ -1,10 +1,12 @@
 package io.leveret.node.cluster.replication.storage;
 
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs tasks within a maximum delay, using one timer for all queues of an event loop. Owned by the loop. */
 public final class CoalescingTimer {
@@ -13,6 +15,8 @@ public final class CoalescingTimer {
 
     /** Contains each task at most once. */
     private List<Task> scheduledTasks = new ArrayList<>();
+
+    private @Nullable Cancellable timeout;
 
     CoalescingTimer(SerialExecutor executor, Duration maxDelay) {
         this(executor, maxDelay::toNanos);
@@ -37,7 +41,7 @@ public final class CoalescingTimer {
             if (!isScheduled) {
                 isScheduled = true;
                 if (scheduledTasks.isEmpty()) {
-                    executor.schedule(CoalescingTimer.this::runAll, delayNanos.getAsLong());
+                    timeout = executor.schedule(CoalescingTimer.this::runAll, delayNanos.getAsLong());
                 }
                 scheduledTasks.add(this);
             }
@@ -48,7 +52,16 @@ public final class CoalescingTimer {
         return new Task(action);
     }
 
+    /** Runs the scheduled tasks without waiting for the delay. */
+    void expireNow() {
+        if (timeout != null) {
+            timeout.cancel();
+            runAll();
+        }
+    }
+
     private void runAll() {
+        timeout = null;
         List<Task> dueTasks = scheduledTasks;
         scheduledTasks = new ArrayList<>();
         for (Task task : dueTasks) {

@@ -15,14 +15,29 @@ final class LingerWindow {
 
     private long windowNanos = SHORT_NANOS;
     private long publishes;
+    private boolean hadPublishes;
+    private boolean hasUrgentFlushes;
 
     void recordPublish() {
         publishes++;
     }
 
+    /**
+     * Records a flush for a waiting client. Returns whether the window should end with it, which is not the case while
+     * it batches a stream of publishes.
+     */
+    boolean recordUrgentFlush() {
+        hasUrgentFlushes = true;
+        return publishes == 0 && !hadPublishes;
+    }
+
     /** Starts a window, and returns its length. */
     long start() {
-        windowNanos = publishes * FAST_INTERVAL_NANOS >= windowNanos ? LONG_NANOS : SHORT_NANOS;
+        hadPublishes = publishes > 0;
+        // Among waiting publishers, a longer window makes it likelier that one of their flushes carries its records.
+        boolean isBusy = hadPublishes ? publishes * FAST_INTERVAL_NANOS >= windowNanos : hasUrgentFlushes;
+        windowNanos = isBusy ? LONG_NANOS : SHORT_NANOS;
+        hasUrgentFlushes = false;
         publishes = 0;
         return windowNanos;
     }

@@ -91,6 +91,13 @@ public final class ReplicaLoop {
         lingerWindow.recordPublish();
     }
 
+    /** Called when a leader flushes for a waiting client. All queues' deferred records share its write and fsync. */
+    public void onUrgentFlush() {
+        if (lingerWindow.recordUrgentFlush()) {
+            shortDelay.expireNow();
+        }
+    }
+
     /** Returns a timer for work that the next publish usually makes unnecessary. */
     public CoalescingTimer longDelay() {
         return longDelay;

@@ -17,6 +17,20 @@ class LingerWindowTest {
     }
 
     @Test
+    void urgentFlushesLengthenAndEndAWindowWithoutPublishes() {
+        assertThat(window.recordUrgentFlush()).isTrue();
+        assertThat(runWindowAt(0)).isEqualTo(LingerWindow.LONG_NANOS);
+        assertThat(runWindowAt(0)).isEqualTo(LingerWindow.SHORT_NANOS);
+    }
+
+    @Test
+    void urgentFlushesDoNotAffectAStream() {
+        runWindowAt(1_000);
+        assertThat(window.recordUrgentFlush()).isFalse();
+        assertThat(runWindowAt(1_000)).isEqualTo(LingerWindow.SHORT_NANOS);
+    }
+
+    @Test
     void theWindowIsLongOnlyWhileTrafficIsHeavy() {
         assertThat(runWindowAt(2_000)).isEqualTo(LingerWindow.SHORT_NANOS);
         assertThat(runWindowAt(5_000)).isEqualTo(LingerWindow.LONG_NANOS);

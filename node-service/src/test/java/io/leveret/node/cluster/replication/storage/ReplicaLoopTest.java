@@ -60,6 +60,24 @@ class ReplicaLoopTest {
     }
 
     @Test
+    void anUrgentFlushRunsTheDeferredWorkOfAllQueuesOnce() throws Exception {
+        try (FileJournal journal = JournalFixtures.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
+            ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
+            List<String> flushed = new ArrayList<>();
+            executor.inside(() -> {
+                loop.shortDelay().newTask(() -> flushed.add("a")).schedule();
+                loop.shortDelay().newTask(() -> flushed.add("b")).schedule();
+                loop.onUrgentFlush();
+                loop.shortDelay().newTask(() -> flushed.add("c")).schedule();
+            });
+            executor.advanceMillis(7);
+            assertThat(flushed).containsExactly("a", "b");
+            executor.advanceMillis(1);
+            assertThat(flushed).containsExactly("a", "b", "c");
+        }
+    }
+
+    @Test
     void anIdleReplicaGetsFewTicksUntilItWakes() throws Exception {
         try (FileJournal journal = JournalFixtures.open(directory, JournalSizes.SMALL, new SystemClock(), faults)) {
             ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
