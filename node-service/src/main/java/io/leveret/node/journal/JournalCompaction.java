@@ -22,7 +22,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCompaction.class);
     private static final int MAX_SPARES = 2;
     private static final int FILL_STEP_BYTES = 1 << 20;
-    private static final byte[] ZEROS = new byte[64 << 10];
+
     /** The write-ahead log may grow to this multiple of its file limit before publishers are blocked. */
     private static final int OVERFULL_FACTOR = 4;
 
@@ -333,8 +333,10 @@ final class JournalCompaction implements ReclaimJob.Context {
      * fsync.
      */
     private void fill(LogFile file, int bytes) throws IOException, FsyncFailedException {
-        for (int offset = 0; offset < bytes; offset += ZEROS.length) {
-            file.write(ByteBuffer.wrap(ZEROS, 0, Math.min(ZEROS.length, bytes - offset)), spareFilledBytes + offset);
+        for (int offset = 0; offset < bytes; offset += WriteAheadLog.ZEROS.length) {
+            file.write(
+                    ByteBuffer.wrap(WriteAheadLog.ZEROS, 0, Math.min(WriteAheadLog.ZEROS.length, bytes - offset)),
+                    spareFilledBytes + offset);
         }
         file.forceOrFail();
     }

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
+    static final byte[] ZEROS = new byte[64 << 10];
+
     /** The deletion of a journal stream, with the log position of the record that deleted it. */
     record Drop(long stream, long position) {}
 
@@ -32,8 +34,12 @@ final class WriteAheadLog {
     private final ConcurrentLinkedQueue<Drop> drops = new ConcurrentLinkedQueue<>();
     private final GroupCounters counters;
     private final int maxGroupBytes;
+    private final int fileBytes;
+    private final int extensionBytes;
 
     private @Nullable WalFile current;
+    /** The offset up to which the current file has been preallocated. */
+    private long preallocatedBytes;
     /** The next file while it is being prepared. Retained so that a failed attempt can be retried. */
     private @Nullable LogFile nextFile;
 
@@ -48,6 +54,8 @@ final class WriteAheadLog {
         this.storage = storage;
         this.buffer = buffer;
         this.maxGroupBytes = settings.maxGroupBytes();
+        this.fileBytes = settings.logFileBytes();
+        this.extensionBytes = Math.min(ZEROS.length, fileBytes / 4);
         this.counters = counters;
     }
 
@@ -164,6 +172,28 @@ final class WriteAheadLog {
         }
         file.file.write(bytes.limit(chunk.usedBytes).position(0), Positions.offset(chunk.position));
         file.end = chunk.end();
+        // Larger writes would use up the zeros too soon to gain from them.
+        if (chunk.usedBytes <= extensionBytes / 4) {
+            preallocateAhead(file);
+        }
+    }
+
+    /**
+     * Extends a file that was started without a spare, such as a new node's first. Otherwise each fsync would also have
+     * to write the file's new size.
+     */
+    private void preallocateAhead(WalFile file) {
+        int offset = Positions.offset(file.end);
+        if (offset < preallocatedBytes || offset > fileBytes - extensionBytes) {
+            return;
+        }
+        preallocatedBytes = offset + extensionBytes;
+        try {
+            file.file.write(ByteBuffer.wrap(ZEROS, 0, extensionBytes), offset);
+        } catch (IOException e) {
+            // Safe to ignore: the records are written, and the next regular write reports any disk error.
+            LOG.debug("cannot preallocate the log", e);
+        }
     }
 
     private void seal(Chunk chunk, ByteBuffer bytes, StreamTable streams) {
@@ -212,6 +242,7 @@ final class WriteAheadLog {
         storage.syncDirectory();
         new LogFileHeader(LogFileHeader.LOG, sequence, previousEnd, durableEnd).write(next);
         force(next);
+        preallocatedBytes = next.size();
         WalFile file = new WalFile(sequence, next, new StreamTable());
         files.put(sequence, file);
         current = file;

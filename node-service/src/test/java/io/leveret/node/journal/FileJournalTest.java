@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.node.runtime.SystemClock;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +77,21 @@ class FileJournalTest {
             }
         }
         owner.journal.commit();
+    }
+
+    @Test
+    void smallWritesDoNotEachExtendTheFirstLogFile() throws Exception {
+        Set<Long> sizes = new HashSet<>();
+        try (FileJournal journal = open()) {
+            journal.recover(new StreamOwner(journal));
+            for (int i = 0; i < 3; i++) {
+                long position = journal.append(1, 1, 0, ByteBuffer.allocate(100));
+                journal.commit();
+                await().until(() -> journal.durablePosition() > position);
+                sizes.add(Files.size(directory.resolve(WalFile.name(1))));
+            }
+        }
+        assertThat(sizes).hasSize(1);
     }
 
     @Test
