@@ -111,7 +111,7 @@ final class Model {
             case DUPLICATE -> queue.isDeduplicating();
             case RECONCILED, OVERLOADED -> !history.outages.isEmpty();
             case AUTO_ACKED, RELEASED, CORRUPT, UNROUTABLE, RETURNED -> false;
-            case QUEUE_DELETED, QUEUE_EXPIRED, QUEUE_AUTO_DELETED -> false;
+            case QUEUE_DELETED, QUEUE_EXPIRED, QUEUE_LOST, QUEUE_AUTO_DELETED -> false;
         };
     }
 

@@ -34,11 +34,12 @@ public record DiscardSummary(
         @Nullable String target) {
     public static final String DELETED_QUEUE = "deleted_queue";
 
-    /** Exchanges lead, because no other list has their diagnosis. Declined publishes lose nothing, so they go last. */
+    /** Exchanges lead, because no other list has their diagnosis. Declined publishes lose nothing, so they go last, after the routine deletions of temporary queues. */
     public static final Comparator<DiscardSummary> WORST_FIRST = Comparator.comparing(
                     DiscardSummary::isDiagnosedExchange)
             .thenComparing(DiscardSummary::isSustained)
             .thenComparing(DiscardSummary::wasAccepted)
+            .thenComparing(item -> !item.reason.equals(MessageOutcome.QUEUE_AUTO_DELETED.word()))
             .thenComparingLong(DiscardSummary::messages)
             .reversed()
             .thenComparing(DiscardSummary::vhost)

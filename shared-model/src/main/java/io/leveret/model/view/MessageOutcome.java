@@ -25,6 +25,7 @@ public enum MessageOutcome {
     CORRUPT(Category.DISCARDED, "Corrupt on every replica"),
     QUEUE_EXPIRED(Category.DISCARDED, "Unused queue expired"),
     QUEUE_AUTO_DELETED(Category.DISCARDED, "Temporary queue deleted"),
+    QUEUE_LOST(Category.DISCARDED, "Queue lost with its node"),
     UNROUTABLE(Category.DISCARDED, "Unroutable"),
     REFUSED(Category.DECLINED, "Refused by the full queue"),
     OVERLOADED(Category.DECLINED, "Refused while replicas lag"),

@@ -25,7 +25,7 @@ public final class DeletedQueueLog implements DefinitionsListener {
     static final int MAX_QUEUES_PER_REASON = 100;
 
     /** Generated names mean nothing once their queues are gone, so each prefix has one entry. */
-    private static final List<String> GENERATED_PREFIXES = List.of("amq.gen-", "stomp-subscription-");
+    private static final List<String> GENERATED_PREFIXES = List.of("amq.gen-", "spring.gen-", "stomp-subscription-");
 
     private final NodeClock clock;
     private final Map<MessageOutcome, Map<QueueName, Total>> totals = new EnumMap<>(MessageOutcome.class);

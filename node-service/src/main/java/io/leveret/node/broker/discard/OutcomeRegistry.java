@@ -142,9 +142,16 @@ public final class OutcomeRegistry {
             earlier.forEach(discards -> deletedQueues.add(queue, discards));
             if (count > 0) {
                 String property = lastImage.owner(queue) == null ? "auto_delete" : "exclusive";
-                DiscardCause cause = reason == MessageOutcome.QUEUE_EXPIRED
-                        ? findCause(PolicyKey.EXPIRES, null, lastImage)
-                        : new DiscardCause(DiscardCause.QUEUE, null, property, null);
+                DiscardCause cause = switch (reason) {
+                    case QUEUE_EXPIRED -> findCause(PolicyKey.EXPIRES, null, lastImage);
+                    case QUEUE_AUTO_DELETED -> new DiscardCause(DiscardCause.QUEUE, null, property, null);
+                    default -> {
+                        QueueDefinition definition = lastImage.queue(queue);
+                        yield definition == null || definition.isDurable()
+                                ? null
+                                : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
+                    }
+                };
                 deletedQueues.add(queue, new RecentDiscards(reason, count, 0, 0, 0, cause, null));
             }
         }

@@ -37,7 +37,7 @@ public record ClusterDelta(
             @Nullable QueuePlacement before,
             @Nullable QueuePlacement after) {}
 
-    /** Whether the command only added a binding. An import can produce many thousands of such commands. */
+    /** Whether the command added bindings, and changed no queue or node. An import can produce many thousands of such commands. */
     public boolean isNewBinding() {
         return !definitions().bindingsAdded().isEmpty() && placements().isEmpty() && nodes().isEmpty();
     }

@@ -18,6 +18,7 @@ import io.leveret.node.cluster.replication.context.QueuePolicy;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.cluster.replication.leader.DeletionNotice;
 import io.leveret.node.cluster.replication.storage.ReplicaLoop;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +67,7 @@ final class AssignedReplicas {
      */
     void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
         recovered.putAll(recoveredState);
-        reload(image);
+        reload(ClusterDelta.RELOAD, image);
         for (long generation : recovered.keySet()) {
             context.journal.drop(generation);
         }
@@ -80,7 +81,7 @@ final class AssignedReplicas {
             image.definitions().queuesPausedDifferently(configured).forEach(queue -> configure(queue, image));
         }
         if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodeCount)) {
-            reload(image);
+            reload(delta, image);
             return;
         }
         if (delta.definitions().hasParameters() && hasNewFeatureFlags(image)) {
@@ -90,10 +91,10 @@ final class AssignedReplicas {
         if (!delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
             // Update all queues: leaders track node restarts, after which a node's old publishes are never resent.
-            applyAllPlacements(factory, image);
+            applyAllPlacements(delta, factory, image);
         } else {
             for (ClusterDelta.PlacementChange change : delta.placements()) {
-                applyPlacement(change.incarnation(), change.after(), factory, image);
+                applyPlacement(delta, change.incarnation(), change.after(), factory, image);
             }
         }
         for (VhostName vhost : delta.definitions().policies()) {
@@ -118,31 +119,35 @@ final class AssignedReplicas {
         }
     }
 
-    private void reload(ClusterImage image) {
+    private void reload(ClusterDelta delta, ClusterImage image) {
         dataNodeCount = image.dataNodeCount();
         context.setNodeNumbers(NodeNumbers.of(image));
-        applyAllPlacements(new ReplicaSetFactory(image), image);
+        applyAllPlacements(delta, new ReplicaSetFactory(image), image);
         replicas.all().forEach(replica -> configure(replica.name(), image));
         configured = image.definitions();
     }
 
-    private void applyAllPlacements(ReplicaSetFactory factory, ClusterImage image) {
+    private void applyAllPlacements(ClusterDelta delta, ReplicaSetFactory factory, ClusterImage image) {
         for (LocalReplica replica : replicas.all()) {
             if (image.placement(replica.incarnation()) == null) {
-                close(replica, true);
+                close(replica, new DeletionNotice(delta, configured));
             }
         }
         image.placements()
                 .values()
-                .forEach(placement -> applyPlacement(placement.incarnation(), placement, factory, image));
+                .forEach(placement -> applyPlacement(delta, placement.incarnation(), placement, factory, image));
     }
 
     private void applyPlacement(
-            long incarnation, @Nullable QueuePlacement placement, ReplicaSetFactory factory, ClusterImage image) {
+            ClusterDelta delta,
+            long incarnation,
+            @Nullable QueuePlacement placement,
+            ReplicaSetFactory factory,
+            ClusterImage image) {
         Replica assigned = placement == null ? null : placement.replica(self);
         LocalReplica replica = replicas.find(incarnation);
         if (replica != null && (assigned == null || replica.generation() != assigned.generation())) {
-            close(replica, placement == null);
+            close(replica, placement == null ? new DeletionNotice(delta, configured) : null);
             replica = null;
         }
         if (placement == null || assigned == null) {
@@ -156,10 +161,9 @@ final class AssignedReplicas {
         }
     }
 
-    private void close(LocalReplica replica, boolean isDeleted) {
+    private void close(LocalReplica replica, @Nullable DeletionNotice deletion) {
         replicas.remove(replica);
-        DefinitionsImage beforeDeletion = isDeleted ? configured : null;
-        replica.executor().execute(() -> replica.close(beforeDeletion));
+        replica.executor().execute(() -> replica.close(deletion));
     }
 
     private LocalReplica open(QueuePlacement placement, Replica assigned, ClusterImage image) {

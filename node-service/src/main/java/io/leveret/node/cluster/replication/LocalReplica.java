@@ -2,7 +2,6 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -18,6 +17,7 @@ import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.SuccessorSelector;
+import io.leveret.node.cluster.replication.leader.DeletionNotice;
 import io.leveret.node.cluster.replication.leader.LeaderProposals;
 import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
@@ -257,12 +257,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /**
-     * Closes this replica and drops its journal stream.
-     *
-     * @param beforeDeletion the last definitions that have the queue, or null if it has not been deleted
-     */
-    void close(@Nullable DefinitionsImage beforeDeletion) {
+    /** Closes this replica and drops its journal stream. If the queue was deleted, also cancels its consumers. */
+    void close(@Nullable DeletionNotice deletion) {
         components.executor().assertInExecutor();
         if (isClosed) {
             return;
@@ -270,8 +266,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         isClosed = true;
         Leadership current = leadership;
         if (current != null) {
-            if (beforeDeletion != null) {
-                current.onDeleted(beforeDeletion);
+            if (deletion != null) {
+                current.onDeleted(deletion);
             }
             stopLeading(current);
         }

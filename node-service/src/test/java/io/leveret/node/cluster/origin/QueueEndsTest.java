@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -109,6 +111,35 @@ class QueueEndsTest {
             delete(cluster);
             await().untilAsserted(() -> assertThat(far.cancels).containsExactly(CancelReason.QUEUE_DELETED));
             await().untilAsserted(() -> assertThat(open(cluster)).isZero());
+        }
+    }
+
+    @Test
+    void onlyTheLeaderCountsADeletedQueueAndALostQueueCountsAsDiscarded() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            cluster.declare("q", "a", "b");
+            cluster.declare(
+                    new QueueDefinition(new QueueName(ClusterFixture.VHOST, "cache"), false, false, false, Map.of()),
+                    List.of(new NodeName("a")));
+            for (String queue : List.of("q", "cache")) {
+                TestPublisher publisher = cluster.node("a").publisher(queue, 0);
+                publisher.publish(5, "m", true);
+                await().until(() -> publisher.confirmed.size() == 5);
+            }
+
+            delete(cluster);
+            cluster.metadata.apply(new ClusterCommand.NodeDown(new NodeName("a"), 1));
+
+            OutcomeRegistry outcomes = cluster.node("a").replicas.outcomes();
+            await().untilAsserted(() -> {
+                assertThat(outcomes.total(MessageOutcome.QUEUE_DELETED)).isEqualTo(5);
+                assertThat(outcomes.total(MessageOutcome.QUEUE_LOST)).isEqualTo(5);
+                assertThat(outcomes.deletedQueues().recent())
+                        .map(item -> item.cause().describe())
+                        .containsExactly("queue property durable = false");
+            });
+            assertThat(cluster.node("b").replicas.outcomes().total(MessageOutcome.QUEUE_DELETED))
+                    .isZero();
         }
     }
 

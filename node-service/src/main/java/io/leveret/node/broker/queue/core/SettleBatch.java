@@ -90,8 +90,15 @@ final class SettleBatch {
             case DELIVERY_LIMIT -> new QueueEvent.Settled(ids, QueueEvent.Reason.DELIVERY_LIMIT);
             case DEAD_LETTERED, RELEASED, CYCLE, TARGET_MISSING, TARGET_FULL, UNROUTABLE ->
                 new QueueEvent.Settled(ids, QueueEvent.Reason.DEAD_LETTERED);
-            case CORRUPT, QUEUE_DELETED, QUEUE_EXPIRED, QUEUE_AUTO_DELETED, REFUSED, OVERLOADED, DUPLICATE, RETURNED ->
-                throw new IllegalArgumentException("a queue does not remove messages as " + outcome);
+            case CORRUPT,
+                    QUEUE_DELETED,
+                    QUEUE_EXPIRED,
+                    QUEUE_LOST,
+                    QUEUE_AUTO_DELETED,
+                    REFUSED,
+                    OVERLOADED,
+                    DUPLICATE,
+                    RETURNED -> throw new IllegalArgumentException("a queue does not remove messages as " + outcome);
         };
     }
 

@@ -3,7 +3,6 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.MessageOutcome;
-import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -479,9 +478,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         close();
     }
 
-    /** Cancels the consumers of the deleted queue, which {@code lastImage} still defines. */
-    public void onDeleted(DefinitionsImage lastImage) {
-        deleter.onDeleted(lastImage);
+    /** Cancels the consumers of the deleted queue, and counts its messages. */
+    public void onDeleted(DeletionNotice notice) {
+        deleter.onDeleted(notice);
     }
 
     /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */

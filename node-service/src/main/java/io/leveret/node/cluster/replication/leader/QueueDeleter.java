@@ -4,6 +4,7 @@ import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.replication.context.DeletionLog;
@@ -127,12 +128,20 @@ final class QueueDeleter implements AutoDelete.Host {
     }
 
     /** Called when the queue has been deleted, whether or not this leader has proposed that. */
-    void onDeleted(DefinitionsImage lastImage) {
+    void onDeleted(DeletionNotice notice) {
+        if (notice.delta().isReload()) {
+            // A snapshot does not say why, nor whether a later leader has already accounted for the messages.
+            queue.cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
+            return;
+        }
+        DefinitionsImage lastImage = notice.lastImage();
         MessageOutcome outcome = MessageOutcome.QUEUE_DELETED;
         if (expiryTimer != null) {
             outcome = MessageOutcome.QUEUE_EXPIRED;
         } else if (isDeleting || lastImage.owner(replica.name()) != null) {
             outcome = MessageOutcome.QUEUE_AUTO_DELETED;
+        } else if (!notice.delta().nodes().isEmpty()) {
+            outcome = MessageOutcome.QUEUE_LOST;
         }
         queue.onDeleted(outcome, lastImage);
     }
