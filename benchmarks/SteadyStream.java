@@ -13,9 +13,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The load generator of rates.py. For each input line {@code QUEUE PORT RATE SECONDS}, it publishes through PORT and
- * consumes through PORT+1. It prints a line before and after the measured publishes, and then p50 and p99 of confirms
- * and of deliveries, in milliseconds. Latency counts from when a message was due (no coordinated omission).
+ * The load generator of harness.py. For each input line {@code QUEUE PORT RATE SECONDS}, it publishes through PORT and
+ * consumes through PORT+1. It prints a line before and after the measured publishes, and then p50, p99 and p99.9 of
+ * confirms and of deliveries, in milliseconds. Latency counts from when a message was due (no coordinated omission).
  */
 public final class SteadyStream {
     private static final int WARM_UP_SECONDS = 1;
@@ -23,7 +23,7 @@ public final class SteadyStream {
     private static final int PREFETCH = 500;
     private static final int ACK_BATCH = 50;
     private static final long TIMEOUT_SECONDS = 120;
-    private static final double[] QUANTILES = {0.5, 0.99};
+    private static final double[] QUANTILES = {0.5, 0.99, 0.999};
 
     private final int rate;
     private final long[] confirmTimes;

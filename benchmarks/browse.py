@@ -20,7 +20,7 @@ from statistics import median
 from threading import Event
 from urllib.parse import urlencode
 
-from compare import JAVA, QUEUE, Cluster, publish
+from harness import JAVA, QUEUE, Cluster, publish
 
 MESSAGES = 1_000_000
 PAGES = 100

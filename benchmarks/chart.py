@@ -13,7 +13,7 @@ from statistics import median
 
 COLOURS = ["#8a8f98", "#c9a15a", "#1f6f54"]
 WIDTH, LEFT, BAR, TOP, LINE, GAP = 820, 310, 440, 60, 16, 10
-TITLE = "Three nodes each, on two cores. Shorter is better. Each scenario has its own scale."
+TITLE = "Three nodes each. Shorter is better. Each scenario has its own scale."
 
 
 def medians(path: str) -> dict[str, dict[str, float]]:

@@ -10,8 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 from statistics import median
 
-from compare import ROUNDS, Cluster, report, stream
-from rates import start_generator
+from compare import ROUNDS
+from harness import Cluster, report, start_generator, stream
 
 SECONDS = 10
 STEADY_RATE = 1000

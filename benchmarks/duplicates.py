@@ -12,8 +12,8 @@ from pathlib import Path
 from random import Random
 from statistics import median
 
-from compare import JAVA, QUEUE, Cluster, report
 from cost import cpu_nanos
+from harness import JAVA, QUEUE, Cluster, report
 
 SECONDS = 3
 ROUNDS = 7

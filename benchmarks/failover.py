@@ -9,15 +9,12 @@ new clusters. Only processes of these commands are frozen and killed.
 import argparse
 import asyncio
 import os
-import resource
 import signal
-import subprocess
-import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ProcessPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from itertools import cycle
 from pathlib import Path
@@ -27,7 +24,8 @@ import pika
 from pika.adapters.asyncio_connection import AsyncioConnection
 
 import chart
-from compare import Cluster, Processes, confirm, cpu_micros, exclusive_queue, report, request
+from compare import confirm, exclusive_queue
+from harness import Cluster, Processes, await_mirrors, cpu_micros, raise_file_limit, report, started
 
 COLD_SECONDS, STREAM_SECONDS = 6, 5
 BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
@@ -35,39 +33,6 @@ BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
 STAGGER_SECONDS = 1
 CLIENTS, CLIENTS_AT_ONCE = 1000, 100
 FROZEN_MIRROR = "Pause: a mirror freezes"
-
-
-@contextmanager
-def started(text: str) -> Iterator[Cluster]:
-    name, address, command = text.split("=", 2)
-    port = int(address.partition(":")[0])
-    with subprocess.Popen(["sh", "-c", "exec env " + command], stdout=sys.stderr) as process:
-        try:
-            deadline = time.monotonic() + 300
-            while not is_ready(port):
-                if process.poll() is not None or time.monotonic() > deadline:
-                    sys.exit(f"{name}: the cluster did not start")
-                time.sleep(0.5)
-            cluster = Cluster(f"{name}={address}")
-            if not all(process.pid in ancestors(int(each)) for each in cluster.pids):
-                sys.exit(f"{name}: other processes listen on the ports from {port}")
-            time.sleep(2)
-            yield cluster
-        finally:
-            process.terminate()
-
-
-def ancestors(pid: int) -> Iterator[int]:
-    while pid > 1:
-        pid = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
-        yield pid
-
-
-def is_ready(port: int) -> bool:
-    with suppress(OSError):
-        return (len(Processes(port, port + 2).pids) == 3
-                and sum(bool(each.get("running")) for each in request(port, "GET", "nodes")) == 3)
-    return False
 
 
 def number(cluster: Cluster, node: str) -> int:
@@ -98,16 +63,6 @@ FAULTS = [
 ]
 
 
-def await_mirrors(cluster: Cluster, count: int) -> None:
-    """Quorum queues have no such column, and their followers need no waiting for."""
-    def synchronised() -> int:
-        queues = cluster.request("GET", "queues/%2f?columns=synchronised_slave_nodes")
-        return sum(len(each.get("synchronised_slave_nodes") or []) == 2 for each in queues)
-
-    while not cluster.arguments and synchronised() < count:
-        time.sleep(2)
-
-
 def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) -> list[float]:
     """One publisher waits for each confirm, and takes the queues in turn. Returns the seconds since the fault."""
     time.sleep(delay)
@@ -115,8 +70,8 @@ def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) ->
     victim, leader, publisher = ((first + each) % 3 for each in (fault.victim, fault.leader, fault.publisher))
     queues = [f"ha.pause.{time.time_ns()}.{each}" for each in range(count)]
     cluster.declare_many(queues, leader)
-    if count > 1:
-        await_mirrors(cluster, count)
+    if count > 1 and not cluster.arguments:
+        await_mirrors(cluster, "ha.pause.", count)
     pid = int(Processes(cluster.port + victim, cluster.port + victim).pids.pop())
     lasts = FREEZE_SECONDS if fault.signal == signal.SIGSTOP else 0
     with cluster.channel(publisher) as channel:
@@ -221,8 +176,7 @@ def main() -> None:
     parser.add_argument("--warm-up", type=int, default=30, help="seconds of each load before these rows")
     parser.add_argument("--queues", type=int, help="only the pauses, with so many queues on one leader")
     options = parser.parse_args()
-    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    raise_file_limit()
     for round_ in range(1, options.rounds + 1):
         with ExitStack() as running:
             clusters = []

@@ -8,7 +8,6 @@ default ports. Needs Linux, the JDK's jcmd, and pika.
 """
 import os
 import re
-import resource
 import secrets
 import socket
 import subprocess
@@ -19,6 +18,8 @@ from pathlib import Path
 
 import pika
 from pika import frame, spec
+
+from harness import process_cpu_seconds, raise_file_limit
 
 ADDRESS = ("127.0.0.1", 5672)
 IDLE_SECONDS = 30
@@ -47,8 +48,7 @@ class Node:
         self.process.wait()
 
     def cpu_seconds(self):
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return process_cpu_seconds(self.process.pid)
 
     def kib(self, name):
         return int(re.search(name + r":\s+(\d+)", Path(f"/proc/{self.process.pid}/status").read_text())[1])
@@ -92,7 +92,7 @@ def connect(_):
 def main(jar, count="10000"):
     if listens():
         sys.exit("port 5672 is taken. Run 'bin/leveret down' first")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    raise_file_limit()
     with tempfile.TemporaryDirectory() as data:
         environment = dict(os.environ, LEVERET_JAR=jar, LEVERET_DATA=data, LEVERET_SECRET=secrets.token_hex(16))
         with Node("first start", environment) as node:

@@ -16,7 +16,6 @@ import http.client
 import itertools
 import json
 import os
-import resource
 import secrets
 import socket
 import struct
@@ -30,6 +29,7 @@ from pathlib import Path
 from pika import frame, spec
 
 import footprint
+from harness import raise_file_limit
 
 CONTROL = ("127.0.0.1", 15681)
 SECRET = secrets.token_hex(16)
@@ -254,7 +254,7 @@ def limits(node):
 def main(jar, mode=None):
     if footprint.listens():
         sys.exit("port 5672 is taken. Run 'bin/leveret down' first")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    raise_file_limit()
 
     def node(title, data, options):
         return footprint.Node(title, dict(

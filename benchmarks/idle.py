@@ -13,8 +13,8 @@ import time
 
 import pika
 
-from compare import Cluster, Processes
 from cost import cpu_nanos
+from harness import Cluster, Processes
 
 QUEUES = 10_000
 MESSAGES = 5

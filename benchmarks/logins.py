@@ -11,7 +11,6 @@ import asyncio
 import copy
 import multiprocessing
 import os
-import resource
 import shlex
 import signal
 import subprocess
@@ -27,8 +26,9 @@ from typing import Any
 import pika
 from pika.adapters.asyncio_connection import AsyncioConnection
 
-from compare import QUEUE, Cluster, Processes, confirm, cpu_micros, median_millis, report
-from failover import CLIENTS, CLIENTS_AT_ONCE, answer, started
+from compare import confirm
+from failover import CLIENTS, CLIENTS_AT_ONCE, answer
+from harness import QUEUE, Cluster, Processes, cpu_micros, median_millis, raise_file_limit, report, started
 
 HERE = Path(__file__).resolve().parent
 DIRECTORY = HERE.parent / "system-tests/src/test/resources/ldap"
@@ -162,8 +162,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=10, help="of a stream; a latency takes a quarter as long")
     parser.add_argument("--warm-up", type=int, default=35, help="seconds of the two rounds before those")
     options = parser.parse_args()
-    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    raise_file_limit()
     with slapd(options.port - 1) as server:
         with cluster_with("no cache", "ldap", server, options.port, options.folder) as cluster:
             with cluster_with("second", "ldap", server, options.port + 100, options.folder) as second:

@@ -7,7 +7,6 @@ Each COMMAND runs a cluster as for failover.py. The clusters run one after the o
 """
 import argparse
 import re
-import resource
 import subprocess
 import tempfile
 import threading
@@ -20,15 +19,13 @@ from pathlib import Path
 
 import pika
 
-from compare import DECLARERS, Cluster
-from failover import started
+from harness import PERSISTENT, Cluster, await_mirrors, raise_file_limit, started
 
 FANOUT_MESSAGES, FANOUT_BYTES = 5, 2**20
 BACKLOG_MESSAGES, BACKLOG_BYTES = 10, 10_000
 SETUP_SECONDS = 120
 FULL_GC_SECONDS = 1
 BYSTANDER = "ha.bystander"
-PERSISTENT = pika.BasicProperties(delivery_mode=2)
 COLUMNS = ["Scenario", "Broker", "Time (s)", "Heap after GC (MiB)", "Resident (MiB)", "Longest pause (s)"]
 
 
@@ -57,13 +54,7 @@ class Scenario:
         raise NotImplementedError
 
     def clean_up(self, cluster: Cluster) -> None:
-        def delete(share: list[str]) -> None:
-            with cluster.channel() as channel:
-                for each in share:
-                    channel.queue_delete(each)
-
-        with ThreadPoolExecutor(DECLARERS) as pool:
-            list(pool.map(delete, [self.queues[each::DECLARERS] for each in range(min(DECLARERS, self.count))]))
+        cluster.delete_many(self.queues)
 
 
 class Fanout(Scenario):
@@ -92,16 +83,6 @@ def publish(cluster: Cluster, count: int, size: int) -> None:
     with cluster.channel() as channel:
         for _ in range(count):
             channel.basic_publish("amq.fanout", "", bytes(size), PERSISTENT, mandatory=True)
-
-
-def await_mirrors(cluster: Cluster, prefix: str, count: int) -> None:
-    """Without statistics the list is cheap and current. RabbitMQ collects them only every five seconds."""
-    while True:
-        start = time.monotonic()
-        queues = cluster.request("GET", "queues/%2f?disable_stats=true&columns=name,synchronised_slave_nodes")
-        if count == sum(each["name"].startswith(prefix) and len(each.get("synchronised_slave_nodes") or []) == 2 for each in queues):
-            return
-        time.sleep(max(0.1, min(2, 4 * (time.monotonic() - start))))
 
 
 def in_background(task: Callable[[], object]) -> Future[object]:
@@ -225,8 +206,7 @@ def main() -> None:
     parser.add_argument("--timeout", type=int, default=60, help="seconds for the measured part of a scenario")
     parser.add_argument("--full-gc", action="store_true", help="measure the live heap with forced collections, which distort the times")
     options = parser.parse_args()
-    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    raise_file_limit()
     print(*COLUMNS, sep="\t", flush=True)
     for text in options.clusters:
         pending: list[Scenario] = [Fanout(f"Fanout to {each:,} queues", f"ha.fanout{each}.", each) for each in options.fanout]

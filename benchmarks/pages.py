@@ -13,16 +13,17 @@ fails, or if one of these visits takes a second.
 """
 import base64
 import html
-import json
 import re
 import statistics
 import sys
 import time
 from urllib.error import HTTPError
 from urllib.parse import parse_qsl, urlencode, urljoin, urlsplit
-from urllib.request import HTTPCookieProcessor, Request, build_opener, urlopen
+from urllib.request import HTTPCookieProcessor, Request, build_opener
 
 import pika
+
+from harness import request
 
 ADMIN = "http://127.0.0.1:15672"
 LOGIN = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode(), "Content-Type": "application/json"}
@@ -38,8 +39,7 @@ browser = build_opener(HTTPCookieProcessor())
 
 
 def api(method, path, body=None):
-    with urlopen(Request(ADMIN + "/api" + path, body and json.dumps(body).encode(), LOGIN, method=method)) as answer:
-        return json.loads(answer.read() or "null")
+    return request(5672, method, path.removeprefix("/"), body)
 
 
 def name(number):

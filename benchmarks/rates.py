@@ -9,60 +9,15 @@ The clusters are as for compare.py, and take turns. Counting system calls needs 
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
-from pathlib import Path
 from statistics import median
-from typing import IO, NamedTuple
 
-from compare import QUEUE, Cluster, report
+from harness import Cluster, Generator, Latencies, report, start_generator
 
 RATES = (200, 1000, 5000)
 ROUNDS = 5
 SECONDS = 5
 WARM_UP_RATE = 2000
 WARM_UP_SECONDS = 40
-# The generator shares the cores with the brokers, so its collector and compiler must stay out of the way.
-JAVA = ["java", "-Xms512m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
-
-
-class Latencies(NamedTuple):
-    confirm_p50: float
-    confirm_p99: float
-    delivery_p50: float
-    delivery_p99: float
-
-
-class Generator:
-    """Controls a running SteadyStream.java."""
-
-    def __init__(self, commands: IO[str], output: IO[str]) -> None:
-        self.commands = commands
-        self.output = output
-
-    @contextmanager
-    def stream(self, cluster: Cluster, rate: int, seconds: int) -> Iterator[None]:
-        """Enters when the measured publishes start. Call finish() before leaving."""
-        with cluster.queue():
-            print(QUEUE, cluster.port, rate, seconds, file=self.commands, flush=True)
-            self.skip_to("started")
-            yield
-
-    def finish(self) -> Latencies:
-        self.skip_to("finished")
-        return Latencies(*map(float, self.output.readline().split()))
-
-    def skip_to(self, marker: str) -> None:
-        if not any(line.strip() == marker for line in iter(self.output.readline, "")):
-            sys.exit("the load generator has failed")
-
-
-@contextmanager
-def start_generator(class_path: str) -> Iterator[Generator]:
-    command = [*JAVA, "-cp", class_path, str(Path(__file__).with_name("SteadyStream.java"))]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        if process.stdin and process.stdout:
-            yield Generator(process.stdin, process.stdout)
 
 
 def measure(generator: Generator, cluster: Cluster, rate: int, seconds: int = SECONDS) -> tuple[float, ...]:
@@ -73,10 +28,9 @@ def measure(generator: Generator, cluster: Cluster, rate: int, seconds: int = SE
         return (1e6 * (cluster.cpu_seconds() - before) / (rate * seconds), *latencies)
 
 
-def count_system_calls(generator: Generator, cluster: Cluster, rate: int) -> float:
-    seconds = SECONDS - 2
+def count_system_calls(generator: Generator, cluster: Cluster, rate: int, seconds: int = SECONDS - 1) -> float:
     command = ["perf", "stat", "-x,", "-e", "raw_syscalls:sys_enter", "-p", ",".join(cluster.pids)]
-    with generator.stream(cluster, rate, SECONDS):
+    with generator.stream(cluster, rate, seconds + 1):
         output = subprocess.check_output([*command, "sleep", str(seconds)], stderr=subprocess.STDOUT, text=True)
         generator.finish()
     return int(output.split(",")[0]) / (rate * seconds)

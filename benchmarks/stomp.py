@@ -8,13 +8,12 @@ The clusters are given as for failover.py, and run one after the other. They hav
 import argparse
 import asyncio
 import os
-import resource
 import sys
 import time
 from asyncio import StreamReader, StreamWriter
 
-from compare import QUEUE, Cluster, report
-from failover import CLIENTS, started
+from failover import CLIENTS
+from harness import QUEUE, Cluster, raise_file_limit, report, started
 
 STOMP = 15000
 BODY = b"x" * 1000
@@ -108,8 +107,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--subscribers", type=int, default=CLIENTS)
     options = parser.parse_args()
-    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    raise_file_limit()
     os.environ["STOMP"] = "true"
     for text in options.clusters:
         with started(text) as cluster:

@@ -1,0 +1,199 @@
+"""The sections of run.py: the order in which clusters take their turns in the scenarios."""
+
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import ExitStack, closing
+from functools import partial
+
+import compare
+import failover
+import harness
+import scenarios
+import tables
+from harness import Cluster
+from install import Broker
+from isolation import Measurement
+from network import Namespace
+from tables import FAILED, Row, Sample
+
+OUTPUT = tables.CHECKOUT / "target/benchmarks"
+TIMEOUT_SECONDS = 120
+# Longer than the requests to new nodes take, so that each cluster gets them at the same age.
+START_INTERVAL_SECONDS = 13
+# Longer than a failover takes, so that no two compete for the CPU.
+FREEZE_INTERVAL_SECONDS = 3
+REST_SECONDS = 90
+STARTED_AT = time.monotonic()
+
+Scenario = Callable[[Cluster], Iterable[Sample]]
+
+
+def print_progress(text: str) -> None:
+    minutes, seconds = divmod(int(time.monotonic() - STARTED_AT), 60)
+    print(f"[{minutes:2}:{seconds:02}] {text}", file=sys.stderr, flush=True)
+
+
+def delete_queues(cluster: Cluster) -> list[Sample]:
+    cluster.delete_many([name for name in cluster.queue_names() if not name.startswith("amq.")])
+    return []
+
+
+def can_count_system_calls() -> bool:
+    command = ["perf", "stat", "-e", "raw_syscalls:sys_enter", "true"]
+    return bool(shutil.which("perf")) and subprocess.run(command, capture_output=True).returncode == 0
+
+
+class Comparison:
+    """Owns one new cluster of each broker, and runs sections on them. The caller must close it."""
+
+    def __init__(self, class_path: str, turns: int, namespace: Namespace | None) -> None:
+        self.class_path = class_path
+        self.turns = turns
+        self.namespace = namespace
+        self.resources: dict[str, ExitStack] = {}
+        self.clusters: dict[str, Cluster] = {}  # without those that failed to start
+        self.inter_node_ports: list[int] = []
+        self.idle_since: dict[str, float] = {}
+        self.is_warm = False
+        self.samples: dict[str, dict[str, list[Sample]]] = {}
+
+    def start(self, brokers: list[Broker], interval_seconds: int) -> None:
+        next_start = 0.0
+        for broker in brokers:
+            time.sleep(max(0, next_start - time.monotonic()))
+            next_start = time.monotonic() + interval_seconds
+            print_progress(f"Starting {broker.name}")
+            resources = self.resources[broker.name] = ExitStack()
+            log = resources.enter_context((OUTPUT / f"{broker.name.replace(' ', '-')}.log").open("a"))
+            try:
+                self.clusters[broker.name] = resources.enter_context(harness.started(broker.specification, log))
+            except (SystemExit, OSError) as error:
+                print_progress(f"{error}; see {log.name}")
+            self.idle_since[broker.name] = time.monotonic()
+            self.inter_node_ports += broker.inter_node_ports
+
+    def stop(self, name: str) -> None:
+        self.clusters.pop(name, None)
+        self.resources.pop(name, ExitStack()).close()
+
+    def close(self) -> None:
+        for name in list(self.resources):
+            self.stop(name)
+
+    def run(self, section: str, samples: dict[str, dict[str, list[Sample]]]) -> None:
+        """Adds the section's results to the samples."""
+        self.samples = samples
+        for name in self.resources.keys() - self.clusters.keys():
+            self.record(name, tables.SECTIONS[section], [FAILED] * len(tables.SECTIONS[section]))
+        getattr(self, f"run_{section}")()
+
+    def record(self, name: str, rows: Sequence[Row], samples: Sequence[Sample]) -> None:
+        for row, sample in zip(rows, samples, strict=False):
+            rounded = sample if isinstance(sample, str) else [round(each, 3) for each in sample]
+            self.samples.setdefault(row.title, {}).setdefault(name, []).append(rounded)
+            if row != tables.TIMELINE:
+                print_progress(f"  {name}: {row.title}: {tables.format_cell([sample], row.unit)}")
+
+    def measure(self, rows: Sequence[Row], scenario: Scenario, turns: int = 1, clean_up: bool = True) -> None:
+        """Runs the scenario on one cluster after the other. Without rows it is a warm-up."""
+        for cluster in list(self.clusters.values()) * turns:
+            with closing(Measurement(partial(scenario, cluster), TIMEOUT_SECONDS)) as measurement:
+                self.record(cluster.name, rows, measurement.collect(len(rows)))
+            if clean_up:
+                with closing(Measurement(partial(delete_queues, cluster), TIMEOUT_SECONDS)) as deletion:
+                    deletion.collect(0)
+            self.idle_since[cluster.name] = time.monotonic()
+
+    def measure_concurrently(self, rows: Sequence[Row], scenario: Scenario) -> None:
+        with ExitStack() as running:
+            measurements = {}
+            for name, cluster in self.clusters.items():
+                measurement = Measurement(partial(scenario, cluster), TIMEOUT_SECONDS)
+                measurements[name] = running.enter_context(closing(measurement))
+                time.sleep(FREEZE_INTERVAL_SECONDS)
+            for name, measurement in measurements.items():
+                self.record(name, rows, measurement.collect(len(rows)))
+
+    def saturate(self, rows: Sequence[Row], seconds: int, turns: int = 1) -> None:
+        self.measure(rows, partial(scenarios.saturation, class_path=self.class_path, seconds=seconds), turns)
+        self.is_warm = True
+
+    def warm_up(self) -> None:
+        if not self.is_warm:
+            print_progress("  Warming up")
+            self.saturate([], seconds=20)
+
+    def run_startup(self) -> None:
+        print_progress("  Waiting until the nodes are a minute old")
+        rows = [tables.IDLE_MEMORY, tables.NODE_AGE, *tables.COLD_REQUESTS]
+        self.measure(rows, lambda cluster: scenarios.cold_requests(cluster, self.idle_since[cluster.name]))
+        for row in tables.STORMS:
+            self.measure([row], scenarios.storm)
+
+    def run_saturation(self) -> None:
+        self.saturate([tables.COLD_CPU], seconds=10)
+        print_progress("  Warming up")
+        self.saturate([], seconds=10)
+        self.saturate([tables.WARM_CPU], seconds=5, turns=self.turns)
+        print_progress(f"  Resting for {REST_SECONDS} s")
+        self.measure(
+            [tables.RESTED_MEMORY],
+            lambda cluster: scenarios.idle_memory(cluster, self.idle_since[cluster.name] + REST_SECONDS),
+        )
+
+    def run_everyday(self) -> None:
+        self.warm_up()
+        self.measure(tables.BINDERS, scenarios.binders, self.turns)
+        self.measure(tables.WARM_REQUESTS, scenarios.warm_requests)
+
+    def run_rates(self) -> None:
+        def count_system_calls(cluster: Cluster) -> Iterable[Sample]:
+            cpu = {rate: self.samples[rows[0].title][cluster.name] for rate, rows in tables.RATES.items()}
+            overloading = [rate for rate, samples in cpu.items() if scenarios.FALLS_BEHIND in samples]
+            return scenarios.system_calls(cluster, self.class_path, overloading)
+
+        self.warm_up()
+        rows = [row for each in tables.RATES.values() for row in each]
+        self.measure(rows, partial(scenarios.steady_rates, class_path=self.class_path), self.turns)
+        if can_count_system_calls():
+            self.measure(list(tables.SYSTEM_CALLS.values()), count_system_calls)
+        else:
+            print_progress("  Skipped the rows of system calls: they need perf and root")
+
+    def run_services(self) -> None:
+        self.warm_up()
+        for (rate, rows), seconds in zip(tables.SERVICES.items(), (20, 4), strict=True):
+            scenario = partial(scenarios.services, class_path=self.class_path, rate=rate, warm_up_seconds=seconds)
+            self.measure(rows, scenario, clean_up=False)
+        self.measure([], delete_queues)
+
+    def run_network(self) -> None:
+        assert self.namespace
+        self.warm_up()
+        delay = self.namespace.delay(self.inter_node_ports, round_trip_millis=10)
+        throttle = partial(self.namespace.throttle, self.inter_node_ports, scenarios.LINK_MEGABITS)
+        for link, rows, scenario in [
+            (delay, [tables.SMALL_BATCHES], scenarios.small_batches),
+            (throttle(), tables.BACKLOG, scenarios.backlog),
+            (throttle(), tables.LARGE_MESSAGES, scenarios.large_messages),
+        ]:
+            try:
+                with link:
+                    self.measure(rows, scenario)
+            except (OSError, subprocess.CalledProcessError) as error:
+                print_progress(f"  Cannot shape the traffic: {error}")
+                for name in self.clusters:
+                    self.record(name, rows, [FAILED] * len(rows))
+
+    def run_failover(self) -> None:
+        self.measure([], lambda cluster: [[compare.confirm(cluster, 1000), compare.exclusive_queue(cluster)]])
+        for fault, row in zip(failover.FAULTS, tables.PAUSES, strict=True):
+            rows = [row, tables.TIMELINE] if fault.name == failover.FROZEN_MIRROR else [row]
+            if fault.signal == signal.SIGSTOP:
+                self.measure_concurrently(rows, partial(scenarios.pause, fault=fault))
+            else:
+                self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)

@@ -1,0 +1,215 @@
+#!/usr/bin/python3
+"""Rewrites the comparison tables of BENCHMARKS.md and README.md, and the charts, from results.json."""
+
+import argparse
+import json
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from statistics import median
+from typing import NamedTuple, TypedDict
+
+import chart
+
+CHECKOUT = Path(__file__).resolve().parent.parent
+RESULTS = CHECKOUT / "benchmarks/results.json"
+BROKERS = RABBITMQ_3, RABBITMQ_4, LEVERET = "RabbitMQ 3.13.7", "RabbitMQ 4.2.5", "Leveret"
+FAILED, TIMED_OUT, NOT_MEASURED = "failed", "timed out", "not measured"
+
+# The values of one cell in one turn, or the reason why there are none.
+Sample = Sequence[float] | str
+
+
+class Section(TypedDict):
+    conditions: str
+    samples: dict[str, dict[str, list[Sample]]]  # by row title and broker
+
+
+Results = dict[str, Section]
+
+
+class Row(NamedTuple):
+    title: str
+    unit: str
+    headline: str = ""  # the title in the README and the bar chart, which omit rows without one
+
+
+IDLE_MEMORY = Row("Resident memory of the largest node, idle", "MiB", "Memory of an idle node")
+NODE_AGE = Row("Time from readiness to the first request", "s")
+COLD_REQUESTS = [
+    Row("Publish 1 KB and wait: p50, p99", "ms"),
+    Row("Declare, bind and delete an exclusive queue", "ms", "Short-lived exclusive queue, new nodes"),
+    Row("Declare a durable, unmirrored queue", "ms"),
+]
+STORMS = [Row("1,000 clients return", "s"), Row("They return a second time", "s", "1,000 clients reconnect again")]
+COLD_CPU = Row("CPU per message, first 10 s", "µs")
+WARM_CPU = Row("CPU per message, warm", "µs", "CPU per message at full load")
+RESTED_MEMORY = Row("Resident memory of the largest node, 90 s after the load", "MiB")
+WARM_REQUESTS = [
+    Row("Publish 1 MB and wait", "ms"),
+    Row("Connect, redeclare, publish, close", "ms"),
+    Row("New replicated queue: declare, confirm, delete", "ms"),
+    Row("Exclusive queue: declare, bind, delete", "ms"),
+    Row("Durable, unmirrored queue: declare", "ms"),
+]
+BINDERS = [
+    Row("Steady publisher, alone: confirm p50, p99", "ms"),
+    Row("The same while four clients bind and unbind", "ms"),
+    Row("Their changes per second (higher is better)", ""),
+]
+RATES = {
+    rate: [
+        Row(f"{rate:,}/s: CPU per message", "µs", "CPU per message at 1,000/s" if rate == 1000 else ""),
+        Row(f"{rate:,}/s: confirm p50, p99", "ms"),
+        Row(f"{rate:,}/s: delivery p50, p99, p99.9", "ms"),
+    ]
+    for rate in (5000, 1000, 200)  # descending, because compilation distorts the lowest rate most
+}
+SYSTEM_CALLS = {rate: Row(f"{rate:,}/s: system calls per message", "") for rate in RATES}
+SERVICES = {
+    rate: [
+        Row(f"{rate}/s: confirmed per second (higher is better)", ""),
+        Row(f"{rate}/s: CPU per message", "µs", "CPU per message, 100 services, 200/s" if rate == 200 else ""),
+        Row(f"{rate}/s: wake-ups per message", ""),
+        Row(f"{rate}/s: confirm p50, p99", "ms"),
+    ]
+    for rate in (800, 200)
+}
+SMALL_BATCHES = Row("Round trip of 10 ms: mirror 6,000 messages with `ha-sync-batch-size: 1`", "s")
+BACKLOG = [
+    Row("100 Mbit/s, mirroring 100 MB: a bystander's confirms, p50 and worst", "ms"),
+    Row("Share of the link that the mirroring uses (higher is better)", "%"),
+]
+LARGE_MESSAGES = [
+    Row("100 Mbit/s, three messages of 15 MB: a bystander's confirms, p50 and worst", "ms"),
+    Row("Time until all three are confirmed", "s"),
+]
+PAUSES = [
+    Row("A mirror freezes for 15 s", "ms", "Confirm pause: a mirror freezes"),
+    Row("A mirror freezes that leads Raft", "ms", "The same if its node leads Raft"),
+    Row("The leader freezes, and leads Raft", "ms", "Confirm pause: the leader freezes"),
+    Row("The leader is killed, and leads Raft", "ms", "Confirm pause: the leader is killed"),
+]
+TIMELINE = Row("Confirms per tenth of a second around the freeze of a mirror", "")
+TIMELINE_TENTHS = range(-10, 190)
+
+# The rows of each section, with the sections in running order.
+SECTIONS = {
+    "startup": [NODE_AGE, IDLE_MEMORY, *COLD_REQUESTS, *STORMS],
+    "saturation": [COLD_CPU, WARM_CPU, RESTED_MEMORY],
+    "everyday": [*BINDERS, *WARM_REQUESTS],
+    "rates": [row for rate, rows in RATES.items() for row in (*rows, SYSTEM_CALLS[rate])],
+    "services": [row for rows in SERVICES.values() for row in rows],
+    "network": [SMALL_BATCHES, *BACKLOG, *LARGE_MESSAGES],
+    "failover": PAUSES,
+}
+
+
+def load(path: Path = RESULTS) -> Results:
+    results: Results = json.loads(path.read_text("utf-8"))
+    return results
+
+
+def save(results: Results, path: Path = RESULTS) -> None:
+    """Replaces the file atomically. The samples of a cell share a line, to keep diffs short."""
+    text = re.sub(r"\n {5,}|\n {4}(?=])", "", json.dumps(results, indent=1, ensure_ascii=False))
+    temporary = path.with_suffix(".tmp")
+    temporary.write_text(text + "\n", "utf-8")
+    temporary.replace(path)
+
+
+def find_samples(results: Results, section: str, row: Row, broker: str) -> list[Sample]:
+    return results[section]["samples"].get(row.title, {}).get(broker, []) if section in results else []
+
+
+def summarize(samples: Sequence[Sample]) -> Sample:
+    """Returns the medians, unless a sample is missing: a median of the others would hide the worst turn."""
+    if reasons := [each for each in samples if isinstance(each, str)]:
+        share = f" ({len(reasons)} of {len(samples)})" if len(reasons) < len(samples) else ""
+        return ", ".join(sorted(set(reasons))) + share
+    return [median(values) for values in zip(*samples, strict=True)] or NOT_MEASURED
+
+
+def format_cell(samples: Sequence[Sample], unit: str) -> str:
+    summary = summarize(samples)
+    if isinstance(summary, str):
+        return summary
+    numbers = (f"{value:,.{0 if value >= 9.95 else 1 if value >= 0.995 else 2}f}" for value in summary)
+    return f"{' / '.join(numbers)} {unit}".strip()
+
+
+def format_table(results: Results, rows: Iterable[tuple[str, str, Row]], brokers: Sequence[str]) -> str:
+    """Each of the rows comes with its label and section."""
+    lines = [f"| Scenario | {' | '.join(brokers)} |", "|---|" + "---:|" * len(brokers)]
+    for label, section, row in rows:
+        cells = (format_cell(find_samples(results, section, row, each), row.unit) for each in brokers)
+        lines.append(f"| {label} | {' | '.join(cells)} |")
+    return "\n".join(lines)
+
+
+def format_section(results: Results, section: str, brokers: Sequence[str] = BROKERS) -> str:
+    table = format_table(results, ((row.title, section, row) for row in SECTIONS[section]), brokers)
+    return f"{table}\n\n{results[section]['conditions']}" if section in results else table
+
+
+def headlines() -> list[tuple[str, str, Row]]:
+    return [(row.headline, section, row) for section, rows in SECTIONS.items() for row in rows if row.headline]
+
+
+def empty_chart() -> list[str]:
+    return [chart.svg(30, NOT_MEASURED), chart.text(10, 20, NOT_MEASURED), "</svg>"]
+
+
+def draw_bars(results: Results) -> str:
+    """Omits a row unless all brokers have a value."""
+    bars = {}
+    for label, section, row in headlines():
+        cells = {each: summarize(find_samples(results, section, row, each)) for each in BROKERS}
+        values = {broker: cell[0] for broker, cell in cells.items() if not isinstance(cell, str)}
+        if len(values) == len(BROKERS):
+            bars[f"{label} ({row.unit})"] = values
+    return "\n".join(chart.chart(bars) if bars else empty_chart()) + "\n"
+
+
+def draw_timeline(results: Results) -> str:
+    """Shows the last round of each broker that completed it."""
+    confirms = {}
+    for broker in BROKERS:
+        samples = find_samples(results, "failover", TIMELINE, broker)
+        if samples and not isinstance(counts := samples[-1], str):
+            buckets = zip(TIMELINE_TENTHS, counts, strict=True)
+            confirms[broker] = [(tenth + 0.5) / 10 for tenth, count in buckets for _ in range(int(count))]
+    return "\n".join(chart.timeline(confirms, freeze=15) if confirms else empty_chart()) + "\n"
+
+
+def replace_block(page: str, name: str, text: str) -> str:
+    opening, closing = f"<!-- generated by benchmarks/tables.py: {name} -->\n", f"<!-- end of {name} -->"
+    before, _, rest = page.partition(opening)
+    if closing not in rest:
+        raise ValueError(f"the markers of the table '{name}' are missing")
+    return f"{before}{opening}\n{text}\n\n{rest[rest.index(closing) :]}"
+
+
+def render(results: Results) -> dict[Path, str]:
+    """Returns the contents of each file that depends on the results."""
+    benchmarks, readme = CHECKOUT / "BENCHMARKS.md", CHECKOUT / "README.md"
+    page = benchmarks.read_text("utf-8")
+    for section in SECTIONS:
+        page = replace_block(page, section, format_section(results, section))
+    summary = format_table(results, headlines(), [LEVERET, RABBITMQ_3, RABBITMQ_4])
+    return {
+        benchmarks: page,
+        readme: replace_block(readme.read_text("utf-8"), "summary", summary),
+        CHECKOUT / "benchmarks/compare.svg": draw_bars(results),
+        CHECKOUT / "docs/images/frozen-mirror.svg": draw_timeline(results),
+    }
+
+
+def rewrite() -> None:
+    for path, text in render(load()).items():
+        path.write_text(text, "utf-8")
+
+
+if __name__ == "__main__":
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    rewrite()
