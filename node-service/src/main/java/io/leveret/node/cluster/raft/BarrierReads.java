@@ -76,7 +76,7 @@ final class BarrierReads {
                 currentWaiters.add(waiter);
             }
         }
-        currentWaiters.removeIf(waiter -> failIfExpired(waiter, now));
+        currentWaiters.removeIf(waiter -> waiter.future().isDone() || failIfExpired(waiter, now));
         if (inFlightBarrier == null && !currentWaiters.isEmpty() && nextAttempt - now <= 0) {
             CompletableFuture<RaftClientReply> newBarrier = raft.barrier(now);
             inFlightBarrier = newBarrier;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -22,7 +23,11 @@ final class FollowerCommitAdvancer {
     /** If an awaited log entry has not been applied within this time, the node falls back to a linearizable read. */
     private static final long FALLBACK_DELAY_NANOS = Duration.ofMillis(50).toNanos();
 
-    private record Waiter(LogPosition position, long deadline, CompletableFuture<@Nullable Void> future) {}
+    private record Waiter(
+            LogPosition position,
+            long deadline,
+            CompletableFuture<@Nullable Void> future,
+            AtomicBoolean hasReadStarted) {}
 
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
     private final Runnable wakeWorker;
@@ -46,7 +51,8 @@ final class FollowerCommitAdvancer {
 
     /** Completes when this node has applied the entry. Fails if no majority responds in time, or the node stops. */
     CompletableFuture<@Nullable Void> whenApplied(LogPosition position, long now) {
-        Waiter waiter = new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>());
+        Waiter waiter =
+                new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>(), new AtomicBoolean());
         waiters.add(waiter);
         completeWaiters();
         onLogWritten();
@@ -74,9 +80,10 @@ final class FollowerCommitAdvancer {
         }
     }
 
-    /** Commits the entries that callers await. Returns the nanoseconds until the next call, or null if none waits. */
+    /** Commits the entries that callers await. Returns the nanoseconds until the next call, or null if none is due. */
     @Nullable
     Long step(RaftServer.@Nullable Division division, int generation, BarrierReads barrierReads, long now) {
+        boolean hasDeadline = false;
         for (Waiter waiter : waiters) {
             if (division != null && waiter.position().generation() == generation) {
                 commit(
@@ -84,11 +91,14 @@ final class FollowerCommitAdvancer {
                         TermIndex.valueOf(
                                 waiter.position().term(), waiter.position().index()));
             }
-            if (waiter.deadline() - now <= 0 && waiters.remove(waiter)) {
-                barrierReads.request(waiter.future(), now);
+            if (waiter.deadline() - now > 0) {
+                hasDeadline = true;
+            } else if (!waiter.hasReadStarted().getAndSet(true)) {
+                // Keep waiting for the entry too. On a busy node, it is applied long before the read completes.
+                barrierReads.request(waiter.future(), now).whenComplete((result, failure) -> waiters.remove(waiter));
             }
         }
-        return waiters.isEmpty() ? null : FALLBACK_DELAY_NANOS;
+        return hasDeadline ? FALLBACK_DELAY_NANOS : null;
     }
 
     /** Fails all current and future waiters. */

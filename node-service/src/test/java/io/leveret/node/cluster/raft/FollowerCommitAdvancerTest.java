@@ -61,8 +61,10 @@ class FollowerCommitAdvancerTest extends MetadataStores {
             assertThat(commits.step(
                             link.division(), 0, reads, Duration.ofSeconds(1).toNanos()))
                     .isNull();
+            commits.onApplied(new LogPosition(0, 2, 1));
+            assertThat(later).as("does not wait for the read").isCompleted();
             reads.close();
-            assertThat(later).as("it has become an up-to-date read").isCompletedExceptionally();
+            assertThat(foreign).as("it has become an up-to-date read").isCompletedExceptionally();
         }
     }
 }
