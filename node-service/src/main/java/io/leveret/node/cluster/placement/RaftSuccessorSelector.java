@@ -24,6 +24,7 @@ public final class RaftSuccessorSelector {
     private final NodeName self;
     private int partitionedRounds;
     private int roundsUntilRetry;
+    private @Nullable QueuePlacement lastStranded;
 
     public RaftSuccessorSelector(NodeName self) {
         this.self = self;
@@ -57,12 +58,23 @@ public final class RaftSuccessorSelector {
                 .filter(node -> links.reachesAll(node, names) && isFollowing.test(node))
                 .findFirst()
                 .orElse(null);
-        if (successor == null
-                || image.placements().values().stream().anyMatch(queue -> isStranded(queue, fullyConnected))) {
+        if (successor == null || findStrandedQueue(image, fullyConnected) != null) {
             return null;
         }
         roundsUntilRetry = RETRY_ROUNDS;
         return successor;
+    }
+
+    /** Checks the last result first, so that a lasting partition does not scan all queues in every round. */
+    private @Nullable QueuePlacement findStrandedQueue(ClusterImage image, List<NodeName> fullyConnected) {
+        QueuePlacement previous = lastStranded == null ? null : image.placement(lastStranded.incarnation());
+        if (previous == null || !isStranded(previous, fullyConnected)) {
+            lastStranded = image.placements().values().stream()
+                    .filter(queue -> isStranded(queue, fullyConnected))
+                    .findAny()
+                    .orElse(null);
+        }
+        return lastStranded;
     }
 
     private static boolean isStranded(QueuePlacement queue, List<NodeName> fullyConnected) {

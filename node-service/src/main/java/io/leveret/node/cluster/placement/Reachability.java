@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public record Reachability(Map<NodeName, List<NodeName>> partitioned, Set<NodeName> fullyConnected) {
     public static final Reachability UNKNOWN = new Reachability(Map.of(), Set.of());
 
-    public static Reachability of(ClusterImage image, LinkMap links) {
+    static Reachability of(ClusterImage image, LinkMap links) {
         List<NodeName> nodes = image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
                 .map(ClusterNode::name)

@@ -13,6 +13,7 @@ import io.leveret.node.cluster.placement.LinkTracker;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.RaftSuccessorSelector;
 import io.leveret.node.cluster.placement.Reachability;
+import io.leveret.node.cluster.placement.ReachabilityTracker;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.control.spi.PeerLinkStatus;
 import io.leveret.node.control.timeline.Timeline;
@@ -43,6 +44,7 @@ public final class PartitionHealer {
     private final SerialExecutor executor;
     private final PeerRequests requests;
     private final LinkTracker tracker;
+    private final ReachabilityTracker reachabilityTracker = new ReachabilityTracker();
     private final RaftSuccessorSelector successors;
     /** The nodes whose current partition is already in the timeline. */
     private final Set<NodeName> recordedNodes = new HashSet<>();
@@ -82,7 +84,7 @@ public final class PartitionHealer {
         localReport = links.reportOf(store.localNode());
         tracker.peers(image).stream().filter(localLinks::isConnected).forEach(this::requestReport);
 
-        Reachability reachability = Reachability.of(image, links);
+        Reachability reachability = reachabilityTracker.onRound(image, links);
         recordPartitions(image, reachability);
         controller.setReachability(reachability);
         NodeName successor = successors.onRound(image, links, store::hasRecentResponseFrom);

@@ -33,6 +33,7 @@ class BrokenLinkPlacementTest {
         final List<String> moves = new ArrayList<>();
 
         private final ManualExecutor loop = new ManualExecutor();
+        private final ReachabilityTracker tracker = new ReachabilityTracker();
         boolean areLeadersResponding = true;
 
         Cluster(String nodes) {
@@ -67,7 +68,7 @@ class BrokenLinkPlacementTest {
 
         List<String> runSeconds(int seconds) {
             for (int second = 0; second < seconds; second++) {
-                controller.setReachability(Reachability.of(scene.image, links.runRound(n("A"))));
+                controller.setReachability(tracker.onRound(scene.image, links.runRound(n("A"))));
                 for (int i = 0; i < 50; i++) {
                     loop.advanceMillis(20);
                     while (store.agree()) {
@@ -111,6 +112,29 @@ class BrokenLinkPlacementTest {
             cluster.links.cut(nodes.substring(0, 2));
             assertThat(cluster.settle()).hasSize(2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void staggeredRecoveryMovesLeadersOnlyIfOneLinkStaysBroken(boolean staysBroken) {
+        Cluster cluster = start("ABC", Scene.all(), "BCA", "CAB");
+        cluster.links.silence("AC", "BC");
+        cluster.runSeconds(3);
+        cluster.links.cut("AC", "BC");
+        cluster.runSeconds(5);
+        // Flapping links carry requests again before they stop being reported.
+        cluster.links.repair();
+        cluster.links.reportBroken("AC", "BC", "CA", "CB");
+        assertThat(cluster.runSeconds(15)).isEmpty();
+
+        cluster.links.repair();
+        cluster.links.reportBroken("BC", "CB");
+        cluster.runSeconds(3);
+        if (!staysBroken) {
+            cluster.links.repair();
+        }
+
+        assertThat(cluster.runSeconds(6)).hasSize(staysBroken ? 2 : 0);
     }
 
     @Test

@@ -77,7 +77,11 @@ class RaftSuccessorSelectorTest {
         scene.shrink("q", "B");
         links.cut("AC");
         assertThat(runRounds(30)).isEmpty();
+        scene.shrink("healable", "B");
         scene.join("q", "B");
+        assertThat(runRounds(1)).isEmpty();
+
+        scene.join("healable", "B");
         assertThat(runRounds(1)).isEqualTo("B");
     }
 
