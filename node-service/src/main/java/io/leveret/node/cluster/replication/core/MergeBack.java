@@ -13,10 +13,12 @@ import java.util.Set;
  * "Merge back after a lossy promotion".
  */
 final class MergeBack {
-    /** Maximum number of id ranges in a merge request, and of messages in its response. */
-    static final int MAX_BATCH_SIZE = 256;
+    /** Maximum number of id ranges in a merge request. */
+    static final int MAX_REQUEST_RANGES = 256;
     /** Size at which a merge response is full. Its last message may exceed the limit. */
     static final long MAX_BATCH_BYTES = 1 << 20;
+    /** Added to each message's size for its id and bookkeeping, which bounds a response of empty messages. */
+    static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     private final LeaderLog log;
     private final ReplicaState state;
@@ -78,7 +80,7 @@ final class MergeBack {
     /** Requests the next messages, or the next range. Returns true if there is nothing left to request. */
     private boolean requestNext(MirrorSession session) {
         // One id range may cover a million messages, so the replica returns only as many as fit into a response.
-        IdRangeSet nextIds = session.idsToMerge.slice(0, MAX_BATCH_SIZE);
+        IdRangeSet nextIds = session.idsToMerge.slice(0, MAX_REQUEST_RANGES);
         boolean isComplete = nextIds.isEmpty() && session.mergeRangeEnd.compareTo(session.compareUpTo) >= 0;
         if (!isComplete) {
             output.send(

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The mirror ignores epochs below the highest one it has seen, and undoes events only on the leader's instruction.
  *
  * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs to send the ack. Compares one
- * id range at a time, and sends at most {@link MergeBack#MAX_BATCH_SIZE} messages per merge response.
+ * id range at a time, and sends about {@link MergeBack#MAX_BATCH_BYTES} per merge response.
  */
 public final class MirrorCore {
     private static final MessageId ZERO_ID = MessageId.ZERO;
@@ -407,8 +407,8 @@ public final class MirrorCore {
             }
             if (request.ids().contains(entry.id())) {
                 selected.add(entry);
-                bytes += entry.bytes();
-                isFull = selected.size() >= MergeBack.MAX_BATCH_SIZE || bytes >= MergeBack.MAX_BATCH_BYTES;
+                bytes += entry.bytes() + MergeBack.MESSAGE_OVERHEAD_BYTES;
+                isFull = bytes >= MergeBack.MAX_BATCH_BYTES;
             }
             nextId = successor(entry.id());
         }

@@ -51,8 +51,20 @@ class MergeBoundsTest {
         asksForFive(HALF, 0);
     }
 
+    @Test
+    void smallMessagesFillABatch() {
+        request(5_000, 0, 0);
+        assertThat(output.reads).map(List::size).containsExactly(4_096);
+    }
+
     private void asksForFive(int headerBytes, int bodyBytes) {
-        for (int i = 1; i <= 5; i++) {
+        request(5, headerBytes, bodyBytes);
+        assertThat(output.reads).containsExactly(List.of(new MessageId(1, 1), new MessageId(1, 2)));
+        assertThat(output.covered.last()).isEqualTo(new MessageId(1, 2));
+    }
+
+    private void request(int count, int headerBytes, int bodyBytes) {
+        for (int i = 1; i <= count; i++) {
             Message message = new Message("", "q", new byte[headerBytes], new byte[bodyBytes], true);
             PublishId publishId = new PublishId(1, 1, 1, i);
             state.apply(new ReplicaRecord.Queued(
@@ -66,13 +78,11 @@ class MergeBoundsTest {
         ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(7, 1, replica.lastHelloNumber());
         replica.onMessage(LEADER, new ReplicaMessage.Survey(2, session, new MessageId(2, 0)));
         IdRangeSet wanted = new IdRangeSet();
-        for (int i = 1; i <= 5; i++) {
+        for (int i = 1; i <= count; i++) {
             wanted.add(new MessageId(1, i));
         }
 
-        replica.onMessage(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, 5), wanted));
+        replica.onMessage(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, count), wanted));
 
-        assertThat(output.reads).containsExactly(List.of(new MessageId(1, 1), new MessageId(1, 2)));
-        assertThat(output.covered.last()).isEqualTo(new MessageId(1, 2));
     }
 }
