@@ -12,9 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A lab with a cluster, which consecutive rounds of a fault test reuse. Not thread-safe. */
 final class Testbed {
+    private final boolean isSlow;
     private @Nullable Broker running;
     private @Nullable Lab lab;
     private @Nullable BrokerCluster cluster;
+
+    Testbed() {
+        this(Boolean.getBoolean("lab.slow"));
+    }
+
+    /** @param isSlow whether to apply {@link Lab#slowDown} */
+    Testbed(boolean isSlow) {
+        this.isSlow = isSlow;
+    }
 
     static void checkRequirements() throws Exception {
         Lab.checkRequirements();
@@ -47,6 +57,9 @@ final class Testbed {
         stop();
         running = broker;
         lab = Lab.of(Scene.NODES);
+        if (isSlow) {
+            lab.slowDown();
+        }
     }
 
     Lab lab() {

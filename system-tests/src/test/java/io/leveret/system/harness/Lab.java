@@ -36,12 +36,13 @@ public final class Lab implements AutoCloseable {
     private final List<Path> disks = new ArrayList<>();
     private final Set<Path> frozen = new HashSet<>();
     private final Path clocks;
-    private final Path wrongClock;
+    private final List<String> preloads = new ArrayList<>();
+    private final List<Process> slowLinks = new ArrayList<>();
 
     private Lab(int nodes) throws IOException, InterruptedException {
         this.nodes = nodes;
         clocks = Files.createTempDirectory("leveret-clocks");
-        wrongClock = Preload.library("wrong-clock", clocks);
+        preloads.add(Preload.library("wrong-clock", clocks).toString());
     }
 
     /** Fails the test on a machine that cannot have a lab. Disks need more. */
@@ -78,6 +79,27 @@ public final class Lab implements AutoCloseable {
         return lab;
     }
 
+    /**
+     * Gives the traffic between nodes a round trip of 30 ms, 100 Mbit/s per sender and 0.5 % loss, and adds 10 ms to each
+     * fsync. Clients keep their fast network. Needs TUN devices. Call it once, before the nodes start.
+     */
+    public void slowDown() throws IOException, InterruptedException {
+        preloads.add(Preload.library("slow-disk", clocks).toString());
+        String program = Preload.program("slow-link", clocks).toString();
+        for (int node = 1; node <= nodes; node++) {
+            String space = space(node);
+            Process link = start("ip", "netns", "exec", space, program, "slow0", "eth0", "15", "100", "5");
+            slowLinks.add(link);
+            assertThat(link.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
+            // Packets arrive on eth0, although the route back is through slow0.
+            run("ip", "netns", "exec", space, "sh", "-c", "echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter");
+            run("ip", "-n", space, "link", "set", "slow0", "up");
+            for (int other : others(node)) {
+                run("ip", "-n", space, "route", "add", address(other), "dev", "slow0", "src", address(node));
+            }
+        }
+    }
+
     private static String space(int node) {
         return PREFIX + node;
     }
@@ -94,7 +116,7 @@ public final class Lab implements AutoCloseable {
                 "exec",
                 space(node),
                 "env",
-                "LD_PRELOAD=" + wrongClock,
+                "LD_PRELOAD=" + String.join(":", preloads),
                 "WRONG_CLOCK=" + clocks.resolve(space(node)));
     }
 
@@ -219,6 +241,7 @@ public final class Lab implements AutoCloseable {
     /** The nodes must have ended. */
     @Override
     public void close() throws IOException, InterruptedException {
+        slowLinks.forEach(Process::destroy);
         for (Path disk : disks) {
             thawDisk(disk);
             run("umount", "--lazy", disk.toString());
@@ -234,10 +257,14 @@ public final class Lab implements AutoCloseable {
         Files.delete(clocks);
     }
 
-    public static String run(String... command) throws IOException, InterruptedException {
+    private static Process start(String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
-        Process process = builder.start();
+        return builder.start();
+    }
+
+    public static String run(String... command) throws IOException, InterruptedException {
+        Process process = start(command);
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS))

@@ -19,17 +19,25 @@ public final class Preload {
      * @return the library, for the environment variable {@code LD_PRELOAD}
      */
     public static Path library(String name, Path directory) throws IOException, InterruptedException {
-        Path source = directory.resolve(name + ".c");
-        Path library = directory.resolve(name + ".so");
+        return compile(name, directory.resolve(name + ".so"), "-shared");
+    }
+
+    /** Compiles a source that has a main function, and returns the executable. */
+    static Path program(String name, Path directory) throws IOException, InterruptedException {
+        return compile(name, directory.resolve(name), "-pie");
+    }
+
+    private static Path compile(String name, Path output, String kind) throws IOException, InterruptedException {
+        Path source = output.resolveSibling(name + ".c");
         try (InputStream text = Preload.class.getResourceAsStream("/" + source.getFileName())) {
             Files.copy(text, source);
         }
         Process compiler = new ProcessBuilder(
-                        "cc", "-shared", "-fPIC", "-O2", "-o", library.toString(), source.toString(), "-ldl")
+                        "cc", kind, "-fPIC", "-O2", "-o", output.toString(), source.toString(), "-ldl")
                 .inheritIO()
                 .start();
         assertThat(compiler.waitFor(60, TimeUnit.SECONDS)).as("cc ends").isTrue();
         assertThat(compiler.exitValue()).as("exit code of cc").isZero();
-        return library;
+        return output;
     }
 }
