@@ -103,7 +103,7 @@ final class CreditQueues {
         long batchLimit =
                 trafficClass == TrafficClass.BACKFILL ? queues[TrafficClass.LIVE.ordinal()].oldestBatch() : nextBatch;
         long sentBytes = 0;
-        while (queue.hasPending() && sentBytes < ChunkedTransfer.CHUNK_BYTES && credit(trafficClass) > 0) {
+        while (queue.hasPending() && sentBytes < ChunkedTransfer.CHUNK_BYTES && credit(trafficClass) > 0 && !writer.isThrottled(trafficClass)) {
             Segment segment = queue.poll(batchLimit, writer::needsChunks, transfer == null);
             if (segment == null) {
                 break;
@@ -122,7 +122,7 @@ final class CreditQueues {
 
     private boolean sendChunk(LinkWriter writer) {
         ChunkedTransfer current = transfer;
-        if (current == null) {
+        if (current == null || writer.isThrottled(current.segment().trafficClass())) {
             return false;
         }
         writer.writeChunk(current);

@@ -20,6 +20,7 @@ final class LinkWriter {
     private final SerialExecutor executor;
     private final ByteBufAllocator allocator;
     private final SharedBodies sharedBodies;
+    private final BackfillPacer pacer;
     private final BooleanSupplier isChunkingEnabled;
     private final RetransmitBuffer sentFrames = new RetransmitBuffer();
     private final CRC32C crc = new CRC32C();
@@ -35,10 +36,12 @@ final class LinkWriter {
             SerialExecutor executor,
             ByteBufAllocator allocator,
             SharedBodies sharedBodies,
+            BackfillPacer pacer,
             BooleanSupplier isChunkingEnabled) {
         this.executor = executor;
         this.allocator = allocator;
         this.sharedBodies = sharedBodies;
+        this.pacer = pacer;
         this.isChunkingEnabled = isChunkingEnabled;
     }
 
@@ -53,6 +56,16 @@ final class LinkWriter {
             channel.flush();
         }
         return channel != null && channel.isWritable();
+    }
+
+    /** Whether frames of this traffic class must wait for an ack. */
+    boolean isThrottled(TrafficClass trafficClass) {
+        return isPaced(trafficClass) && pacer.isFull();
+    }
+
+    /** Peers without the chunked_frames feature flag ignore requests for an ack. */
+    private boolean isPaced(TrafficClass trafficClass) {
+        return usesChunks && trafficClass == TrafficClass.BACKFILL;
     }
 
     /** Whether the segment must be sent as a {@link ChunkedTransfer}. */
@@ -77,7 +90,7 @@ final class LinkWriter {
     private int writeSegment(Segment segment, SharedBodies.FrameWriter bodyWriter) {
         byte[] body = segment.body();
         int bodyBytes = body == null ? 0 : sharedBodies.select(body, bodyWriter);
-        write(sentFrames.retain(segment.bytes()));
+        writeData(segment.trafficClass(), segment.bytes());
         if (body != null && !isBodyExpiryScheduled) {
             isBodyExpiryScheduled = true;
             expireBodies();
@@ -89,7 +102,19 @@ final class LinkWriter {
         int remainingBytes = transfer.remainingBytes();
         ByteBuf chunk = transfer.nextChunk();
         write(sentFrames.retain(PeerFrame.chunkHeader(allocator, crc, remainingBytes, chunk)));
-        write(sentFrames.retain(chunk));
+        writeData(transfer.segment().trafficClass(), chunk);
+    }
+
+    private void writeData(TrafficClass trafficClass, ByteBuf data) {
+        write(sentFrames.retain(data));
+        if (isPaced(trafficClass)) {
+            pacer.onWritten(sentFrames.endOffset(), data.readableBytes());
+            requestAck();
+        }
+    }
+
+    private void requestAck() {
+        writeControl(PeerFrame.PING, ByteBuffer.wrap(new byte[] {PeerFrame.ACK_REQUEST}));
     }
 
     /** Ends a transfer after its last chunk. Returns the size of its shared body, or 0. */
@@ -164,11 +189,18 @@ final class LinkWriter {
 
     /** Releases the frames before the offset. Returns false if it is out of range. */
     boolean acknowledge(long offset) {
-        return sentFrames.acknowledge(offset);
+        if (!sentFrames.acknowledge(offset)) {
+            return false;
+        }
+        pacer.onAcknowledged(offset);
+        return true;
     }
 
     void resend() {
         sentFrames.resend(this::write);
+        if (pacer.isFull()) {
+            requestAck();
+        }
     }
 
     /** Thread-safe. */

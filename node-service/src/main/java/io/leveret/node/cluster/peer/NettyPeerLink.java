@@ -5,8 +5,8 @@ import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
-import io.leveret.node.runtime.SystemClock;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ final class NettyPeerLink implements PeerLink {
     record Identity(long number, long id) {}
 
     /** A link's settings: it reconnects after half the peer timeout without data. See {@link #MAX_WAITING_BYTES}. */
-    record Settings(long peerTimeoutMillis, long maxWaitingBytes, BooleanSupplier isChunkingEnabled) {}
+    record Settings(long peerTimeoutMillis, long maxWaitingBytes, BooleanSupplier isChunkingEnabled, NodeClock clock) {}
 
     private final SerialExecutor executor;
     private final NodeName peer;
@@ -87,7 +87,8 @@ final class NettyPeerLink implements PeerLink {
 
     private boolean isSocketFull;
     private volatile long sendableBytes;
-    private final RttTracker rttTracker = new RttTracker(new SystemClock());
+    private final RttTracker rttTracker;
+    private final BackfillPacer pacer;
     private final AtomicBoolean isProbeScheduled = new AtomicBoolean();
     private final AtomicLong probeCounter = new AtomicLong();
     private final AtomicLong readCount = new AtomicLong();
@@ -115,7 +116,9 @@ final class NettyPeerLink implements PeerLink {
         this.services = services;
         this.settings = settings;
         this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
-        this.writer = new LinkWriter(executor, allocator, sharedBodies, settings.isChunkingEnabled());
+        this.rttTracker = new RttTracker(settings.clock());
+        this.pacer = new BackfillPacer(settings.clock());
+        this.writer = new LinkWriter(executor, allocator, sharedBodies, pacer, settings.isChunkingEnabled());
         this.reader = new LinkReader(this, services, sharedBodies, writer, this::onControlFrame);
         this.closeCallback = closeCallback;
         attach(initial);
@@ -300,8 +303,14 @@ final class NettyPeerLink implements PeerLink {
         int kind = payload.hasRemaining() ? payload.get() : 0;
         if (kind == PeerFrame.PROBE_REQUEST) {
             sendPing(PeerFrame.PROBE_RESPONSE);
+        } else if (kind == PeerFrame.ACK_REQUEST && reader.hasUnackedFrames()) {
+            reader.sendAck();
         } else if (kind == PeerFrame.PROBE_RESPONSE) {
             rttTracker.onProbeResponse();
+            Long nanos = rttTracker.rttNanos();
+            if (nanos != null) {
+                pacer.onRoundTripMeasured(nanos);
+            }
         }
     }
 
@@ -386,8 +395,11 @@ final class NettyPeerLink implements PeerLink {
                 close("protocol error: the peer returned more credit than was in use");
             }
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
+            boolean wasThrottled = pacer.isFull();
             if (!writer.acknowledge(payload.getLong())) {
                 close("protocol error: the peer acknowledged data that was not sent");
+            } else if (wasThrottled) {
+                writeQueued();
             }
         } else if (type == PeerFrame.END) {
             closeLocally("closed by the peer");

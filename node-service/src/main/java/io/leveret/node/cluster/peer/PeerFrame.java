@@ -37,6 +37,9 @@ final class PeerFrame {
 
     static final byte PROBE_RESPONSE = 2;
 
+    /** Payload of a PING that asks for a RECEIVED frame. Requires the chunked_frames feature flag. */
+    static final byte ACK_REQUEST = 3;
+
     static final int MAX_LENGTH = PeerTransport.MAX_PAYLOAD_BYTES + CLASS_AND_SERVICE_BYTES;
     /** Maximum frame length before authentication. Limits the memory that an unauthenticated peer can use. */
     static final int MAX_HANDSHAKE_LENGTH = 2048;

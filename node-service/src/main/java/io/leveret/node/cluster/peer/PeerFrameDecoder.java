@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Splits a socket's bytes into frames and validates them. Each read is copied out of the socket buffer once, and
- * payloads are slices of that copy. Buffers at most one maximum-length frame plus one read.
+ * payloads are slices of that copy. Buffers at most one maximum-length frame, one read and one chunk.
  */
 final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     /** Receives a connection's frames and lifecycle events. */
@@ -29,6 +29,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     private static final byte[] EMPTY = {};
+    private static final int FULL_CHUNK_FRAME_BYTES = PeerFrame.sizeOf() + Integer.BYTES + ChunkedTransfer.CHUNK_BYTES;
 
     private final CRC32C crc = new CRC32C();
     private Sink sink;
@@ -39,6 +40,9 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     private byte[] partial = EMPTY;
 
     private int partialBytes;
+
+    /** Reused for chunks, because {@link ChunkAssembler} copies them. */
+    private byte[] chunkBuffer = EMPTY;
 
     PeerFrameDecoder(Sink sink) {
         this.sink = sink;
@@ -59,7 +63,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
             }
             while (!isStopped && bytes.isReadable()) {
                 if (partialBytes == 0) {
-                    partial = new byte[bytes.readableBytes()];
+                    partial = bufferFor(bytes);
                 }
                 int count = Math.min(partial.length - partialBytes, bytes.readableBytes());
                 bytes.readBytes(partial, partialBytes, count);
@@ -71,6 +75,23 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         } finally {
             bytes.release();
         }
+    }
+
+    /** Returns the array to fill from a read that starts at a frame boundary. */
+    private byte[] bufferFor(ByteBuf bytes) {
+        int start = bytes.readerIndex();
+        int length = FULL_CHUNK_FRAME_BYTES - PeerFrame.HEADER_BYTES;
+        boolean isFullChunk = length <= maxLength
+                && bytes.isReadable(PeerFrame.sizeOf())
+                && bytes.getInt(start) == length
+                && bytes.getUnsignedShort(start + PeerFrame.HEADER_BYTES) == (PeerFrame.CONTROL << 8 | PeerFrame.CHUNK);
+        if (!isFullChunk) {
+            return new byte[bytes.readableBytes()];
+        }
+        if (chunkBuffer.length == 0) {
+            chunkBuffer = new byte[FULL_CHUNK_FRAME_BYTES];
+        }
+        return chunkBuffer;
     }
 
     /** Dispatches the complete frames, and buffers the remainder. */

@@ -5,6 +5,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.runtime.SystemClock;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.util.Set;
@@ -46,7 +47,7 @@ final class PeerLinks {
         this.randomness = randomness;
         this.services = services;
         this.settings = new NettyPeerLink.Settings(
-                config.peerTimeoutMillis(), maxWaitingBytes, () -> isChunkingEnabled.getAsBoolean());
+                config.peerTimeoutMillis(), maxWaitingBytes, () -> isChunkingEnabled.getAsBoolean(), new SystemClock());
     }
 
     void enableChunkingWhen(BooleanSupplier condition) {

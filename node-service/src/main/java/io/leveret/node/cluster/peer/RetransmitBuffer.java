@@ -33,6 +33,10 @@ final class RetransmitBuffer {
         return frames.retainedDuplicate();
     }
 
+    long endOffset() {
+        return endOffset;
+    }
+
     /** Releases everything before the acknowledged offset. Returns false if the offset is out of range. */
     boolean acknowledge(long offset) {
         if (offset < ackedOffset || offset > endOffset) {

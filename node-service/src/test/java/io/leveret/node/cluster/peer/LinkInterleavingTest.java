@@ -93,6 +93,25 @@ class LinkInterleavingTest {
         assertThat(link.received.subList(0, 5)).contains(client);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {30_000, 300_000})
+    void onlyBackfillWaitsForAcks(int bytes) {
+        link.carriesAcks = false;
+        for (int i = 0; i < 20; i++) {
+            link.send(BACKFILL, 1, bytes);
+        }
+        link.drain();
+        assertThat(link.receiver().receivedBytes()).isLessThan(FEW_CHUNKS);
+
+        Frame live = link.send(LIVE, 2, 10);
+        link.drain();
+        assertThat(link.received).contains(live);
+
+        link.carriesAcks = true;
+        link.drain();
+        assertThat(link.received).hasSameSizeAs(link.sent);
+    }
+
     @Test
     void sendsWholeFramesUntilChunkingIsEnabled() {
         link.isChunkingEnabled = false;

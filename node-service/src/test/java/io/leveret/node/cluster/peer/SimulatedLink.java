@@ -24,6 +24,7 @@ final class SimulatedLink {
     final List<Frame> sent = new ArrayList<>();
     final List<Frame> received = new ArrayList<>();
     boolean isChunkingEnabled = true;
+    boolean carriesAcks = true;
 
     private final ManualExecutor executor = new ManualExecutor();
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false);
@@ -109,7 +110,7 @@ final class SimulatedLink {
                 executor,
                 new NettyPeerLink.Identity(1, 1),
                 services,
-                new NettyPeerLink.Settings(10_000, Integer.MAX_VALUE, () -> isChunkingEnabled),
+                new NettyPeerLink.Settings(10_000, Integer.MAX_VALUE, () -> isChunkingEnabled, executor),
                 new BodyInterner(),
                 closed -> {});
     }
@@ -170,7 +171,7 @@ final class SimulatedLink {
         do {
             before = remaining;
             remaining -= senderSocket.transmitTo(receiverSocket, remaining);
-            remaining -= receiverSocket.transmitTo(senderSocket, remaining);
+            remaining -= carriesAcks ? receiverSocket.transmitTo(senderSocket, remaining) : 0;
         } while (remaining < before);
     }
 
