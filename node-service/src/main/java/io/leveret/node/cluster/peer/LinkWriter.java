@@ -1,9 +1,11 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.WriteBufferWaterMark;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -21,11 +23,13 @@ final class LinkWriter {
     private final ByteBufAllocator allocator;
     private final SharedBodies sharedBodies;
     private final BackfillPacer pacer;
+    private final SendBufferSizer bufferSizer;
     private final BooleanSupplier isChunkingEnabled;
     private final RetransmitBuffer sentFrames = new RetransmitBuffer();
     private final CRC32C crc = new CRC32C();
 
     private @Nullable Channel channel;
+    private int bufferBytes = SendBufferSizer.SMALL_BYTES;
     private boolean usesChunks;
     private boolean isFlushScheduled;
     private boolean isBodyExpiryScheduled;
@@ -37,17 +41,28 @@ final class LinkWriter {
             ByteBufAllocator allocator,
             SharedBodies sharedBodies,
             BackfillPacer pacer,
+            SendBufferSizer bufferSizer,
             BooleanSupplier isChunkingEnabled) {
         this.executor = executor;
         this.allocator = allocator;
         this.sharedBodies = sharedBodies;
         this.pacer = pacer;
+        this.bufferSizer = bufferSizer;
         this.isChunkingEnabled = isChunkingEnabled;
     }
 
     /** Sets the current connection, or null while the link is interrupted. */
     void setChannel(@Nullable Channel newChannel) {
         channel = newChannel;
+        resizeBuffers(bufferBytes);
+    }
+
+    private void resizeBuffers(int bytes) {
+        bufferBytes = bytes;
+        if (channel != null) {
+            channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(bytes / 2, bytes));
+            EventLoops.limitUnsentBytes(channel, bytes);
+        }
     }
 
     /** Flushes the connection if its buffer is full, and returns whether it can take more. */
@@ -193,6 +208,10 @@ final class LinkWriter {
             return false;
         }
         pacer.onAcknowledged(offset);
+        int bytes = bufferSizer.onAcknowledged(offset);
+        if (bytes != bufferBytes) {
+            resizeBuffers(bytes);
+        }
         return true;
     }
 

@@ -3,7 +3,6 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.DirectMemory;
-import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -46,9 +45,6 @@ final class NettyPeerLink implements PeerLink {
 
     /** While a large frame is arriving, a ping is sent after this many reads, as the peer's probes are delayed. */
     private static final int READS_PER_PING = 16;
-
-    /** Limit on the kernel's unsent data, which no frame can overtake. Data in flight does not count. */
-    private static final int MAX_UNSENT_BYTES = 64 << 10;
 
     /**
      * Limit on the bytes waiting for flow-control credit. Beyond it, the link is closed if the peer returns no credit
@@ -118,7 +114,7 @@ final class NettyPeerLink implements PeerLink {
         this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
         this.rttTracker = new RttTracker(settings.clock());
         this.pacer = new BackfillPacer(settings.clock());
-        this.writer = new LinkWriter(executor, allocator, sharedBodies, pacer, settings.isChunkingEnabled());
+        this.writer = new LinkWriter(executor, allocator, sharedBodies, pacer, new SendBufferSizer(settings.clock()), settings.isChunkingEnabled());
         this.reader = new LinkReader(this, services, sharedBodies, writer, this::onControlFrame);
         this.closeCallback = closeCallback;
         attach(initial);
@@ -180,7 +176,6 @@ final class NettyPeerLink implements PeerLink {
     private void attach(AuthenticatedConnection newConnection) {
         Connection attached = new Connection(newConnection.channel());
         connection = attached;
-        EventLoops.limitUnsentBytes(attached.channel, MAX_UNSENT_BYTES);
         writer.setChannel(attached.channel);
         newConnection.decoder().switchSink(attached);
     }

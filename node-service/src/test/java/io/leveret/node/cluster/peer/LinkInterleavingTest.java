@@ -113,6 +113,26 @@ class LinkInterleavingTest {
     }
 
     @Test
+    void socketBuffersMoreOnlyWhileTheLinkIsFast() {
+        link.send(LIVE, 1, 10 << 20);
+        link.drain();
+        link.advanceMillis(250);
+        assertThat(passesWithinFewChunks()).isFalse();
+        link.advanceMillis(250);
+        assertThat(passesWithinFewChunks()).isTrue();
+    }
+
+    private boolean passesWithinFewChunks() {
+        link.send(LIVE, 1, 2 * LARGE);
+        link.transmit(LARGE);
+        Frame small = link.send(LIVE, 2, 10);
+        link.transmit(FEW_CHUNKS);
+        boolean hasArrived = link.received.contains(small);
+        link.drain();
+        return hasArrived;
+    }
+
+    @Test
     void sendsWholeFramesUntilChunkingIsEnabled() {
         link.isChunkingEnabled = false;
         link.send(LIVE, 1, LARGE);
