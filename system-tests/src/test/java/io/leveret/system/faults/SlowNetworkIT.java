@@ -67,7 +67,7 @@ class SlowNetworkIT {
             }
             channel.waitForConfirmsOrDie(60_000);
             long syncStart = System.nanoTime();
-        cluster.policy("all", "^q", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+            cluster.policy("all", "^q", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
             cluster.awaitInSync("q", 2);
             System.out.println("10 MB are mirrored after " + Duration.ofNanos(System.nanoTime() - syncStart));
             for (int i = 0; i < MESSAGES; i++) {
@@ -79,8 +79,12 @@ class SlowNetworkIT {
                         .isGreaterThan(Duration.ofMillis(40));
             }
         }
-        HttpRequest metrics = HttpRequest.newBuilder(URI.create(cluster.metricsUrl(1))).build();
-        assertThat(cluster.http.send(metrics, HttpResponse.BodyHandlers.ofString()).body().lines())
+        HttpRequest metrics =
+                HttpRequest.newBuilder(URI.create(cluster.metricsUrl(1))).build();
+        assertThat(cluster.http
+                        .send(metrics, HttpResponse.BodyHandlers.ofString())
+                        .body()
+                        .lines())
                 .filteredOn(line -> line.startsWith("leveret_mirror_evictions_total"))
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith(" 0.0"));

@@ -103,7 +103,10 @@ final class CreditQueues {
         long batchLimit =
                 trafficClass == TrafficClass.BACKFILL ? queues[TrafficClass.LIVE.ordinal()].oldestBatch() : nextBatch;
         long sentBytes = 0;
-        while (queue.hasPending() && sentBytes < ChunkedTransfer.CHUNK_BYTES && credit(trafficClass) > 0 && !writer.isThrottled(trafficClass)) {
+        while (queue.hasPending()
+                && sentBytes < ChunkedTransfer.CHUNK_BYTES
+                && credit(trafficClass) > 0
+                && !writer.isThrottled(trafficClass)) {
             Segment segment = queue.poll(batchLimit, writer::needsChunks, transfer == null);
             if (segment == null) {
                 break;

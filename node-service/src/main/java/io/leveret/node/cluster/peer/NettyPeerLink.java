@@ -114,7 +114,13 @@ final class NettyPeerLink implements PeerLink {
         this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
         this.rttTracker = new RttTracker(settings.clock());
         this.pacer = new BackfillPacer(settings.clock());
-        this.writer = new LinkWriter(executor, allocator, sharedBodies, pacer, new SendBufferSizer(settings.clock()), settings.isChunkingEnabled());
+        this.writer = new LinkWriter(
+                executor,
+                allocator,
+                sharedBodies,
+                pacer,
+                new SendBufferSizer(settings.clock()),
+                settings.isChunkingEnabled());
         this.reader = new LinkReader(this, services, sharedBodies, writer, this::onControlFrame);
         this.closeCallback = closeCallback;
         attach(initial);

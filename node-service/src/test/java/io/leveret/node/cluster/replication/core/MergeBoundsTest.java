@@ -83,6 +83,5 @@ class MergeBoundsTest {
         }
 
         replica.onMessage(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, count), wanted));
-
     }
 }
