@@ -115,6 +115,7 @@ final class InSyncSet {
     }
 
     void onJoinProposed(MirrorSession session) {
+        session.isHoldingCommits = false;
         pendingJoins.put(session.node(), new PendingJoin(session, placement.version()));
     }
 
@@ -139,10 +140,10 @@ final class InSyncSet {
         List<ReplicaSet.Replica> replicas = placement.replicas();
         for (int i = 0; i < replicas.size(); i++) {
             int node = replicas.get(i).node();
-            if (node == localNode || !isNeeded(node)) {
+            MirrorSession session = sessions.get(node);
+            if (node == localNode || !(isNeeded(node) || (session != null && session.isHoldingCommits))) {
                 continue;
             }
-            MirrorSession session = sessions.get(node);
             MessageId position = session == null || !session.isStreaming()
                     ? MessageId.ZERO
                     : isOnDisk ? session.durable : session.received;

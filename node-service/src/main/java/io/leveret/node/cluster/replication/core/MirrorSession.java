@@ -39,6 +39,13 @@ public final class MirrorSession {
     MessageId compareUpTo = MessageId.ZERO;
     /** The event that must be committed before the mirror may become in sync, as it cannot undo events up to it. */
     MessageId joinAfter = MessageId.ZERO;
+    /** The commit point at the last tick. */
+    MessageId trailedCommit = MessageId.ZERO;
+    /** Consecutive ticks at which the mirror lacked only events committed since the previous tick. */
+    int trailingTicks;
+    /** Whether commits wait for this out-of-sync mirror until the next tick, so that it can catch up and join. */
+    boolean isHoldingCommits;
+
     /** Whether all of the mirror's message ids have been compared with the leader's. */
     boolean isCompared;
     /** The messages that the mirror lacks and that have not been sent yet. */

@@ -25,6 +25,9 @@ final class Reconciliation {
     /** Unacked batches allowed even if they exceed the window. One is in transit while the mirror writes the other. */
     private static final int MIN_BACKFILLS_IN_FLIGHT = 2;
 
+    /** Ticks for which a mirror must keep pace with the commit point before commits wait for it. */
+    private static final int TRAILING_TICKS_BEFORE_HOLD = 4;
+
     private final LeaderLog log;
     private final ReplicaState state;
     private final LiveMessages live;
@@ -311,10 +314,28 @@ final class Reconciliation {
         inSync.forEachPendingJoin((session, version) -> proposals.proposeJoin(session, log.epoch(), version));
         for (MirrorSession session : inSync.streamingSessions()) {
             maybeProposeJoin(session, true);
+            updateCommitHold(session);
         }
         if (isSyncRequested() && isSynchronised()) {
             isSynchronising = false;
         }
+    }
+
+    /**
+     * Under steady traffic, a mirror that is farther away than all in-sync replicas never reaches the commit point. If it
+     * keeps pace, commits wait for it for up to one tick, as they will once it has joined.
+     */
+    private void updateCommitHold(MirrorSession session) {
+        boolean isTrailing = !inSync.isNeeded(session.node())
+                && session.isComplete()
+                && !isReadyToJoin(session)
+                && !isJoinBlocked.test(session);
+        boolean keepsPace = isTrailing
+                && session.durable.compareTo(session.trailedCommit) >= 0
+                && log.committed().compareTo(session.trailedCommit) > 0;
+        session.trailedCommit = log.committed();
+        session.trailingTicks = keepsPace && !session.isHoldingCommits ? session.trailingTicks + 1 : 0;
+        session.isHoldingCommits = session.trailingTicks >= TRAILING_TICKS_BEFORE_HOLD;
     }
 
     /** Returns whether no mirror lacks messages. A live mirror that has no session yet may still lack some. */

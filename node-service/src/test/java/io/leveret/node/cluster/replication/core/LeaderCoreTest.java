@@ -57,6 +57,40 @@ class LeaderCoreTest {
                         each -> assertThat(each.unknown()).isEqualTo(lost));
     }
 
+    /** Returns a lone leader after five publishes, whose new mirror has acked each one only after the next. */
+    private static LeaderFixture leaderWithTrailingMirror() {
+        LeaderFixture it = leader();
+        it.hello(2, 1, MessageId.ZERO);
+        it.heldNothing(2, 1, new MessageId(5, 0));
+        for (int number = 1; number <= 4; number++) {
+            it.publish(number, true);
+            it.fsync();
+            it.answer(2, 1, number - 1, number - 1, 1, 1);
+            it.core.tick(number);
+            assertThat(it.taken()).contains("ack " + number + ".." + number);
+        }
+        it.publish(5, true);
+        it.fsync();
+        assertThat(it.taken()).doesNotContain("ack 5..5");
+        assertThat(it.core.isNeeded(2)).isFalse();
+        return it;
+    }
+
+    @Test
+    void distantMirrorJoinsUnderSteadyTraffic() {
+        LeaderFixture it = leaderWithTrailingMirror();
+        it.answer(2, 1, 4, 4, 1, 1);
+        assertThat(it.core.isNeeded(2)).isTrue();
+    }
+
+    @Test
+    void trailingMirrorThatStallsDelaysConfirmsForOneTick() {
+        LeaderFixture it = leaderWithTrailingMirror();
+        it.core.tick(5);
+        assertThat(it.taken()).contains("ack 5..5");
+        assertThat(it.core.isNeeded(2)).isFalse();
+    }
+
     @Test
     void aPersistentMessageWaitsForEveryDisk() {
         LeaderFixture it = leader(2);
