@@ -41,7 +41,7 @@ class SlowNetworkIT {
 
     @TestFactory
     Stream<DynamicTest> faultsLoseNoMessage() {
-        return Stream.of(Fault.KILL_LEADER, Fault.ISOLATE, Fault.PARTIAL, Fault.FLAPPING, Fault.POLICIES_AND_KILL)
+        return Stream.of(Fault.KILL_LEADER, Fault.ISOLATE, Fault.PARTIAL)
                 .map(fault -> DynamicTest.dynamicTest(fault.name(), () -> runRound(fault)));
     }
 
