@@ -187,7 +187,7 @@ final class WriteAheadLog {
         if (offset < preallocatedBytes || offset > fileBytes - extensionBytes) {
             return;
         }
-        preallocatedBytes = offset + extensionBytes;
+        preallocatedBytes = (long) offset + extensionBytes;
         try {
             file.file.write(ByteBuffer.wrap(ZEROS, 0, extensionBytes), offset);
         } catch (IOException e) {

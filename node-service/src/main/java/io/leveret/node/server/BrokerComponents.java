@@ -123,7 +123,7 @@ final class BrokerComponents {
     final LocalStatistics statistics;
     final LocalLeaders leaders;
     final UnroutableLog unroutable;
-    final DeletedQueueLog deletedQueues;
+
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
@@ -143,8 +143,6 @@ final class BrokerComponents {
         queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
         unroutable = newUnroutableLog();
-        deletedQueues = deps.replicas().outcomes().deletedQueues();
-        deps.store().addListener(deletedQueues);
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
         permissions = new Permissions(store);
@@ -286,6 +284,10 @@ final class BrokerComponents {
                 (vhost, exchange, copies) -> clients.connections().recordPublish(vhost, exchange, copies),
                 unroutable::add,
                 pool);
+    }
+
+    DeletedQueueLog deletedQueues() {
+        return deps.replicas().outcomes().deletedQueues();
     }
 
     private UnroutableLog newUnroutableLog() {

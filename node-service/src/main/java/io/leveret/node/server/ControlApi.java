@@ -174,7 +174,10 @@ final class ControlApi {
         new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
         new DiagnosisResource(
-                        resources, running(broker -> broker.unroutable), running(broker -> broker.deletedQueues), clock)
+                        resources,
+                        running(broker -> broker.unroutable),
+                        running(BrokerComponents::deletedQueues),
+                        clock)
                 .addTo(routes);
         new SilenceResource(resources, clock).addTo(routes);
         new ExchangeResource(resources).addTo(routes);

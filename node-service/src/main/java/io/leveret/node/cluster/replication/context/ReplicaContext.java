@@ -92,6 +92,7 @@ public final class ReplicaContext {
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
         this.outcomes =
                 new OutcomeRegistry(store::image, clock, new DiscardSamples(HeapBudget.DISCARD_SAMPLES.bytes()));
+        store.addListener(outcomes.deletedQueues());
         this.peerBacklog = new PeerBacklogTracker(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null

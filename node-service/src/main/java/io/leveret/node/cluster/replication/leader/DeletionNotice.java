@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.replication.leader;
 
-import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.cluster.metadata.ClusterDelta;
 
 /**
  * Tells a leader that its queue has been deleted.
