@@ -173,12 +173,7 @@ final class ControlApi {
         new QueueResource(resources, leaders, queues).addTo(routes);
         new PauseResource(resources, clock).addTo(routes);
         new QueueListResource(resources).addTo(routes);
-        new DiagnosisResource(
-                        resources,
-                        running(broker -> broker.unroutable),
-                        running(BrokerComponents::deletedQueues),
-                        clock)
-                .addTo(routes);
+        newDiagnosisResource(resources, clock).addTo(routes);
         new SilenceResource(resources, clock).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new RouteExplanationResource(resources, vhosts).addTo(routes);
@@ -205,6 +200,11 @@ final class ControlApi {
         new DefinitionsResource(resources, version, localDefinitions, queues, this::timeline).addTo(routes);
         new MigrationResource(resources, clock, bridges, authenticator, localDefinitions).addTo(routes);
         return routes;
+    }
+
+    private DiagnosisResource newDiagnosisResource(ResourceContext resources, NodeClock clock) {
+        return new DiagnosisResource(
+                resources, running(broker -> broker.unroutable), running(BrokerComponents::deletedQueues), clock);
     }
 
     private void addAccessRoutes(Routes routes, ResourceContext resources) {
