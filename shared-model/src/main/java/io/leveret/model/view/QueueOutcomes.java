@@ -42,7 +42,7 @@ public record QueueOutcomes(
     }
 
     /** Returns the text that follows the time since which the leader counts. */
-    public String describeStart() {
+    public static String describeStart(boolean isSinceCreation, boolean isCopy) {
         if (isSinceCreation) {
             return "when the queue was declared";
         }

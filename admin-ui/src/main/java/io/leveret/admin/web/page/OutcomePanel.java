@@ -89,7 +89,8 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
         Samples samples =
                 rows.isEmpty() ? Samples.NONE : fetchSamples(queries, vhost, QueueOperations.DISCARDS.at(vhost, name));
         rows.addAll(toRows(vhost, counts.removed(), null, Map.of()));
-        String period = since(counts.sinceMillis()) + ", " + counts.describeStart() + ".";
+        String period = since(counts.sinceMillis()) + ", "
+                + QueueOutcomes.describeStart(counts.isSinceCreation(), counts.isCopy()) + ".";
         return new OutcomePanel(describeBalance(counts), period, rows, samples);
     }
 

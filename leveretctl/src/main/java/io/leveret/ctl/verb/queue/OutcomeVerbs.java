@@ -63,7 +63,9 @@ public final class OutcomeVerbs {
 
     private static void printBalance(Invocation call, JsonNode outcomes) {
         call.print("Counted since " + formatTime(outcomes.path("since")) + ", "
-                + ControlClient.JSON.treeToValue(outcomes, QueueOutcomes.class).describeStart());
+                + QueueOutcomes.describeStart(
+                        outcomes.path("since_creation").asBoolean(false),
+                        outcomes.path("copy").asBoolean(false)));
         printCount(call, outcomes.path("initial"), "in the queue then");
         printCount(call, outcomes.path("received"), "received");
         if (outcomes.path("recovered").asLong(0) > 0) {
