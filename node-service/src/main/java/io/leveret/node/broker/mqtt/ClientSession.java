@@ -1,0 +1,45 @@
+package io.leveret.node.broker.mqtt;
+
+import io.leveret.node.broker.message.Message;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** A connection's ownership of a client id. Owned by the connection's executor, on which all stages complete. */
+public interface ClientSession {
+    /**
+     * Completes when the will is replicated, the previous connection can no longer publish, and any will of that connection has been published. Waits through a failover, until the session is closed. Fails with a {@code BrokerException} if the vhost cannot serve MQTT. The previous connection's exclusive queues may still exist.
+     */
+    CompletionStage<Void> opened();
+
+    /** False after an eviction, even before its callback has run. The connection must then neither route nor change queues. */
+    boolean isOwner();
+
+    /**
+     * Stores the retained message for a routing key, or deletes it if the body is empty. Must be called in the task that routes the message, and the caller must account for its memory until the result. The result is false if the store is full or unavailable; the stage never fails.
+     */
+    CompletionStage<Boolean> retain(Message message);
+
+    /**
+     * Reads the retained messages that match a topic binding key, in key order. If the binding is in effect before the first page is requested, a concurrent publish is routed by it, or read here, or both. The caller must write a page to its socket immediately, which bounds memory. Waits through a failover, and fails with a {@code BrokerException} if the store stays unavailable.
+     *
+     * @param after {@link RetainedPage#next} of the previous page, or null for the first
+     */
+    CompletionStage<RetainedPage> readRetained(String bindingKey, @Nullable String after, int maxCount);
+
+    /**
+     * Releases the client id. Idempotent. Call it when the connection's consumers are closed and its publishes have their results, so that neither the will nor the next owner overtakes them.
+     *
+     * @param willDelayMillis replaces {@link Will#delayMillis}, because DISCONNECT may change the session expiry
+     */
+    void close(CloseReason reason, long willDelayMillis);
+
+    /** Decides what happens to the will. */
+    enum CloseReason {
+        /** A normal DISCONNECT, or the client has had no successful CONNACK. The will is discarded. */
+        NORMAL,
+        /** A network or protocol error, a takeover, an operator, or DISCONNECT with will. */
+        ABNORMAL,
+        /** This node stops, drains or is fenced. The will is published unless the client returns in time. */
+        NODE_UNAVAILABLE
+    }
+}
