@@ -9,9 +9,14 @@ import java.util.stream.Stream;
 public final class Plugins {
     public static final String STOMP = "rabbitmq_stomp";
     public static final String WEB_STOMP = "rabbitmq_web_stomp";
+    public static final String MQTT = "rabbitmq_mqtt";
+    public static final String WEB_MQTT = "rabbitmq_web_mqtt";
 
     /** Plugins that open ports and are disabled by default, mapped to the variable that enables each. */
-    public static final Map<String, String> OPTIONAL = Map.of(STOMP, "LEVERET_STOMP", WEB_STOMP, "LEVERET_WEB_STOMP");
+    public static final Map<String, String> OPTIONAL = Map.of(
+            STOMP, "LEVERET_STOMP", WEB_STOMP, "LEVERET_WEB_STOMP", MQTT, "LEVERET_MQTT", WEB_MQTT, "LEVERET_WEB_MQTT");
+
+    private static final Map<String, String> DEPENDENCIES = Map.of(WEB_STOMP, STOMP, WEB_MQTT, MQTT);
 
     /** The plugins that are always on, sorted. */
     public static final List<String> BUILT_IN = List.of(
@@ -42,11 +47,14 @@ public final class Plugins {
                 .toList();
     }
 
-    /** Returns the optional plugins that the given names enable, sorted. As in RabbitMQ, Web STOMP implies STOMP. */
+    /** Returns the optional plugins that the given names enable, sorted. A WebSocket plugin implies its protocol. */
     public static List<String> optionalAmong(Collection<String> names) {
-        return names.contains(WEB_STOMP)
-                ? List.of(STOMP, WEB_STOMP)
-                : names.contains(STOMP) ? List.of(STOMP) : List.of();
+        return names.stream()
+                .filter(OPTIONAL::containsKey)
+                .flatMap(name -> Stream.of(name, DEPENDENCIES.getOrDefault(name, name)))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the built-in plugins together with the given optional ones, sorted. */

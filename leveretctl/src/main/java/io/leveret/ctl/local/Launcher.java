@@ -69,6 +69,11 @@ final class Launcher {
         env.put("LEVERET_STOMP_TLS_PORT", port("LEVERET_STOMP_TLS_PORT", "none", node));
         env.put("LEVERET_WEB_STOMP_PORT", port("LEVERET_WEB_STOMP_PORT", "15674", node));
         env.put("LEVERET_WEB_STOMP_TLS_PORT", port("LEVERET_WEB_STOMP_TLS_PORT", "none", node));
+        env.put("LEVERET_MQTT_PORT", port("LEVERET_MQTT_PORT", "1883", node));
+        env.put("LEVERET_MQTT_TLS_PORT", port("LEVERET_MQTT_TLS_PORT", "none", node));
+        // The usual 15675 is the second node's port for Web STOMP.
+        env.put("LEVERET_WEB_MQTT_PORT", port("LEVERET_WEB_MQTT_PORT", "15775", node));
+        env.put("LEVERET_WEB_MQTT_TLS_PORT", port("LEVERET_WEB_MQTT_TLS_PORT", "none", node));
         env.put("LEVERET_NODE_NAME", node.fullName());
         env.put("LEVERET_LOG_FILE", dir.logFile(node.name()).toString());
         env.put(

@@ -97,17 +97,23 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run("enable", "--offline", "rabbitmq_management").status()).isZero();
         assertThat(run("is_enabled", "rabbitmq_management", "-q"))
                 .isEqualTo(new Run(0, "Plugin rabbitmq_management is enabled on node " + NODE + "\n", ""));
-        assertThat(run("enable", "rabbitmq_mqtt"))
+        assertThat(run("enable", "rabbitmq_stream"))
                 .satisfies(run -> assertThat(run.status()).isEqualTo(70))
-                .satisfies(run -> assertThat(run.err()).contains("{:plugins_not_found, [:rabbitmq_mqtt]}"));
-        assertThat(run("is_enabled", "rabbitmq_mqtt").status()).isEqualTo(69);
-        assertThat(run("disable", "rabbitmq_mqtt").status()).isZero();
+                .satisfies(run -> assertThat(run.err()).contains("{:plugins_not_found, [:rabbitmq_stream]}"));
+        assertThat(run("is_enabled", "rabbitmq_stream").status()).isEqualTo(69);
+        assertThat(run("disable", "rabbitmq_stream").status()).isZero();
         assertThat(run("disable", "rabbitmq_management").err()).contains("keep running and their ports stay open");
         assertThat(run("is_enabled", "rabbitmq_management").status()).isZero();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"rabbitmq_management", "rabbitmq_management rabbitmq_shovel", "rabbitmq_web_stomp"})
+    @ValueSource(
+            strings = {
+                "rabbitmq_management",
+                "rabbitmq_management rabbitmq_shovel",
+                "rabbitmq_web_stomp",
+                "rabbitmq_web_mqtt"
+            })
     void aToolThatDisablesAllOtherPluginsFindsNothingToChangeAfterwards(String names, @TempDir Path directory) {
         Map<String, String> settings =
                 Map.of("LEVERET_SECRET", Cookie.secret("clover"), "LEVERET_CONFIG_DIR", directory.toString());

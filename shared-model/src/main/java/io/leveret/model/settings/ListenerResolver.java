@@ -19,6 +19,8 @@ final class ListenerResolver {
     private static final String METRICS_BIND = "LEVERET_METRICS_BIND";
     private static final String METRICS_TLS_BIND = "LEVERET_METRICS_TLS_BIND";
     private static final String STOMP_TLS_PORT = "LEVERET_STOMP_TLS_PORT";
+    private static final String MQTT_TLS_PORT = "LEVERET_MQTT_TLS_PORT";
+    private static final String MQTT_ANONYMOUS = "LEVERET_MQTT_ALLOW_ANONYMOUS";
     private static final String HTTPS_PORT = "management.ssl.port";
     private static final String NONE = "none";
     private static final String TRUE = "true";
@@ -55,12 +57,14 @@ final class ListenerResolver {
         }
     }
 
-    /** Removes the settings of disabled plugins before they are translated. Web STOMP also needs the STOMP keys. */
+    /** Removes the settings of disabled plugins before they are translated. WebSocket also needs its protocol's keys. */
     void dropKeysOfDisabledPlugins() {
-        if (!isEnabled(Plugins.WEB_STOMP)) {
-            dropSection("web_stomp", Plugins.WEB_STOMP);
-            if (!isEnabled(Plugins.STOMP)) {
-                dropSection("stomp", Plugins.STOMP);
+        for (OptionalProtocol protocol : OptionalProtocol.values()) {
+            if (!isEnabled(protocol.webPlugin)) {
+                dropSection("web_" + protocol.section(), protocol.webPlugin);
+                if (!isEnabled(protocol.plugin)) {
+                    dropSection(protocol.section(), protocol.plugin);
+                }
             }
         }
     }
@@ -84,6 +88,7 @@ final class ListenerResolver {
             vars.put("LEVERET_AMQP_PORT", NONE);
         }
         resolveStomp();
+        resolveMqtt();
         resolveAmqpTls();
         resolveAdminTls();
         resolveMetrics();
@@ -102,6 +107,34 @@ final class ListenerResolver {
         }
     }
 
+    private void resolveMqtt() {
+        if (hasValue("mqtt.listeners.tcp", NONE)) {
+            vars.put("LEVERET_MQTT_PORT", NONE);
+        }
+        if (hasValue("mqtt.listeners.ssl", NONE)) {
+            vars.put(MQTT_TLS_PORT, NONE);
+        }
+        if (TRUE.equals(vars.get("LEVERET_WEB_MQTT_TLS_VERIFY_PEER"))) {
+            vars.putIfAbsent("LEVERET_WEB_MQTT_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
+        }
+        if (hasValue("anonymous_login_user", NONE)) {
+            vars.put(MQTT_ANONYMOUS, "false");
+        }
+        // Earlier releases ignored the plugin names, so an upgrade must not let them open anonymous access.
+        boolean isEnabledOnlyByName =
+                (isEnabled(Plugins.MQTT) || isEnabled(Plugins.WEB_MQTT)) && !OptionalProtocol.MQTT.isEnabledIn(env);
+        if (isEnabledOnlyByName && effectiveValue(MQTT_ANONYMOUS, "").isEmpty()) {
+            vars.put(MQTT_ANONYMOUS, "false");
+            report.warnings()
+                    .add(Plugins.MQTT + ": clients without a user name are refused, unlike in RabbitMQ."
+                            + " Set mqtt.allow_anonymous to true to admit them, or to false to remove this warning");
+        }
+    }
+
+    private boolean hasTlsPort(String plugin, String variable) {
+        return isEnabled(plugin) && !effectiveValue(variable, NONE).equals(NONE);
+    }
+
     /**
      * Resolves the AMQP TLS port. With Leveret's own variables a certificate is enough to open it, but RabbitMQ
      * settings must also define {@code listeners.ssl}.
@@ -109,11 +142,9 @@ final class ListenerResolver {
     private void resolveAmqpTls() {
         boolean isClosed = !vars.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
         if (isClosed && vars.containsKey("LEVERET_TLS_CERTIFICATE")) {
-            vars.put("LEVERET_TLS_PORT", NONE); // the certificate may be meant only for STOMP
+            vars.put("LEVERET_TLS_PORT", NONE); // the certificate may be meant only for STOMP or MQTT
         }
-        if (isClosed
-                && !(isEnabled(Plugins.STOMP)
-                        && !effectiveValue(STOMP_TLS_PORT, NONE).equals(NONE))) {
+        if (isClosed && !hasTlsPort(Plugins.STOMP, STOMP_TLS_PORT) && !hasTlsPort(Plugins.MQTT, MQTT_TLS_PORT)) {
             settings.all().stream()
                     .filter(setting -> setting.key().matches("ssl_options\\.(certfile|verify)"))
                     .forEach(setting -> report.addIgnored(setting, "no port has TLS without listeners.ssl"));

@@ -2,6 +2,8 @@ package io.leveret.model.settings;
 
 import io.leveret.model.Plugins;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,32 +46,39 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     }
 
     /**
-     * Reads the configuration files and variables. An error that affects only STOMP disables STOMP with a warning:
-     * release 1.0.0 ignored the STOMP plugins, so their settings must not prevent an upgraded node from starting.
+     * Reads the configuration files and variables. An error that affects only STOMP or MQTT disables that protocol with
+     * a warning: earlier releases ignored their plugins, so their settings must not stop an upgraded node.
      *
-     * @param stompValidator returns additional STOMP errors in the variables
+     * @param validator returns additional errors of the protocols that the variables enable
      */
     public static RabbitMqSettings read(
-            Map<String, String> env, String host, Function<Map<String, String>, List<String>> stompValidator) {
+            Map<String, String> env, String host, Function<Map<String, String>, List<String>> validator) {
         SettingsReport report = new SettingsReport();
         RabbitMqSettings settings = collect(env, host, report);
-        if (Plugins.optionalIn(settings.environment).isEmpty()) {
-            return settings.requireNoErrors(report.errors());
+        if (settings.findErrors(report, validator).isEmpty()) {
+            return settings;
         }
-        List<String> errors = report.errors().isEmpty() ? stompValidator.apply(settings.environment) : report.errors();
-        return errors.isEmpty() ? settings : withoutStomp(env, host, errors);
+        List<OptionalProtocol> invalid = new ArrayList<>();
+        List<String> remarks = new ArrayList<>();
+        for (OptionalProtocol protocol : OptionalProtocol.values()) {
+            Map<String, String> alone = OptionalProtocol.disable(env, EnumSet.complementOf(EnumSet.of(protocol)));
+            SettingsReport ownReport = new SettingsReport();
+            for (String error : collect(alone, host, ownReport).findErrors(ownReport, validator)) {
+                invalid.add(protocol);
+                remarks.add(protocol + " stays off until you correct this and restart the node: " + error);
+            }
+        }
+        SettingsReport finalReport = new SettingsReport();
+        RabbitMqSettings usable = collect(OptionalProtocol.disable(env, invalid), host, finalReport)
+                .requireNoErrors(finalReport.errors());
+        remarks.addAll(usable.remarks);
+        return new RabbitMqSettings(usable.environment, List.copyOf(remarks));
     }
 
-    private static RabbitMqSettings withoutStomp(Map<String, String> env, String host, List<String> errors) {
-        Map<String, String> adjusted = new HashMap<>(env);
-        Plugins.OPTIONAL.values().forEach(each -> adjusted.put(each, "false"));
-        SettingsReport report = new SettingsReport();
-        RabbitMqSettings settings = collect(adjusted, host, report).requireNoErrors(report.errors());
-        Stream<String> reasons =
-                errors.stream().map(each -> "STOMP stays off until you correct this and restart the node: " + each);
-        return new RabbitMqSettings(
-                settings.environment,
-                Stream.concat(reasons, settings.remarks.stream()).toList());
+    private List<String> findErrors(SettingsReport report, Function<Map<String, String>, List<String>> validator) {
+        return report.errors().isEmpty() && !Plugins.optionalIn(environment).isEmpty()
+                ? validator.apply(environment)
+                : report.errors();
     }
 
     private RabbitMqSettings requireNoErrors(List<String> errors) {

@@ -80,11 +80,11 @@ final class SettingsTranslator {
 
     /**
      * Returns whether a setting in an Erlang-format file has an unknown key, rather than a malformed value of a known
-     * one. For STOMP, unknown keys inside a value count as well.
+     * one. For STOMP and MQTT, unknown keys inside a value count as well.
      */
     private boolean isUnknown(Setting setting, String termKey) {
         return catalogue.find(setting.key(), setting.value()) == null
-                && (termKey.matches("(web_)?stomp\\..*") || !catalogue.hasSignificantKey(termKey));
+                && (termKey.matches("(web_)?(stomp|mqtt)\\..*") || !catalogue.hasSignificantKey(termKey));
     }
 
     /** Ignores an unknown key in an Erlang-format file, where RabbitMQ accepts any key for tuning its internals. */
@@ -151,6 +151,7 @@ final class SettingsTranslator {
                     vars.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
                 case "ssl_options.verify",
                         "web_stomp.ssl.verify",
+                        "web_mqtt.ssl.verify",
                         "management.ssl.verify",
                         "management.listener.ssl_opts.verify" ->
                     vars.put(variable, String.valueOf(value.equals("verify_peer")));
@@ -163,6 +164,9 @@ final class SettingsTranslator {
                             variable,
                             (value.contains(QueueType.QUORUM.keyword()) ? QueueType.QUORUM : QueueType.CLASSIC)
                                     .keyword());
+                case "mqtt.subscription_ttl" ->
+                    vars.putIfAbsent(variable, value.equals("undefined") ? UNLIMITED : value);
+                case "anonymous_login_user", "anonymous_login_pass" -> vars.putIfAbsent(variable, value);
                 case "log.file.level" -> vars.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
                     // The remaining keys are handled by ListenerResolver, or request behaviour that is always on.

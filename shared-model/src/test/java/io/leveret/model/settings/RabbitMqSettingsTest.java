@@ -106,15 +106,15 @@ class RabbitMqSettingsTest {
         write("rabbitmq.conf", """
                 hipe_compile = true
                 raft.wal_max_size_bytes = 536870912
-                mqtt.vhost = /
-                mqtt.exchange = amq.topic
+                stream.heartbeat = 5
+                stream.frame_max = 4096
                 cluster_partition_handling = autoheal
                 """);
 
         assertThat(read().remarks())
                 .hasSize(3)
                 .anySatisfy(line -> assertThat(line).contains("hipe_compile", "raft.wal_max_size_bytes", "no effect"))
-                .anySatisfy(line -> assertThat(line).startsWith("missing").contains("MQTT", "and 1 more"))
+                .anySatisfy(line -> assertThat(line).startsWith("missing").contains("streams", "and 1 more"))
                 .anySatisfy(line -> assertThat(line).contains("cluster_partition_handling", "minority"));
     }
 
@@ -363,8 +363,8 @@ class RabbitMqSettingsTest {
 
     @Test
     void pluginsThatAreMissingAreNoReasonNotToStart() throws IOException {
-        write("enabled_plugins", "[rabbitmq_prometheus,rabbitmq_mqtt].");
+        write("enabled_plugins", "[rabbitmq_prometheus,rabbitmq_stream].");
 
-        assertThat(read().remarks()).singleElement().asString().contains("rabbitmq_mqtt", "plugin");
+        assertThat(read().remarks()).singleElement().asString().contains("rabbitmq_stream", "plugin");
     }
 }

@@ -60,7 +60,7 @@ class SchemaKeysTest {
                             && !read.remarks().toString().contains(setting[0])) {
                         wrong.add(line + ": silently ignored");
                     } else if (rule.effect() != Effect.REFUSED
-                            && read.remarks().toString().contains("STOMP stays off")) {
+                            && read.remarks().toString().contains("stays off")) {
                         wrong.add(read.remarks().get(0));
                     }
                 } catch (InvalidSettingsException e) {
@@ -77,7 +77,8 @@ class SchemaKeysTest {
 
     private RabbitMqSettings read(String line) throws IOException {
         Files.writeString(directory.resolve("rabbitmq.conf"), BASE + line);
-        Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_web_stomp].");
+        Files.writeString(
+                directory.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_web_stomp,rabbitmq_web_mqtt].");
         return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "mq1");
     }
 }

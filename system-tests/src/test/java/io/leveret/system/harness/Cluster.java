@@ -52,6 +52,7 @@ public final class Cluster extends BrokerCluster {
     private final Path secret;
     private final List<Ports> nodes = new ArrayList<>();
     private final Map<Integer, List<Integer>> stompPorts = new ConcurrentHashMap<>();
+    private final Map<Integer, List<Integer>> mqttPorts = new ConcurrentHashMap<>();
     private final int adminPort;
     private final Map<String, String> settings;
     private final @Nullable Lab lab;
@@ -256,6 +257,15 @@ public final class Cluster extends BrokerCluster {
         return stompPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(1);
     }
 
+    /** Open when the settings enable MQTT. */
+    public int mqttPort(int node) {
+        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(0);
+    }
+
+    public int webMqttPort(int node) {
+        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(1);
+    }
+
     public int controlPort(int node) {
         return nodes.get(node - 1).control();
     }
@@ -317,6 +327,10 @@ public final class Cluster extends BrokerCluster {
         if (settings.containsKey("LEVERET_STOMP")) {
             environment.put("LEVERET_STOMP_PORT", String.valueOf(stompPort(node)));
             environment.put("LEVERET_WEB_STOMP_PORT", String.valueOf(webStompPort(node)));
+        }
+        if (settings.containsKey("LEVERET_MQTT") || settings.containsKey("LEVERET_WEB_MQTT")) {
+            environment.put("LEVERET_MQTT_PORT", String.valueOf(mqttPort(node)));
+            environment.put("LEVERET_WEB_MQTT_PORT", String.valueOf(webMqttPort(node)));
         }
         if (!environment.containsKey("LEVERET_JAR")) {
             environment.put("LEVERET_JAR", Programs.node(programs));

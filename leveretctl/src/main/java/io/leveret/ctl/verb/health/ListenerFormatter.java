@@ -41,6 +41,10 @@ public final class ListenerFormatter {
             case "stomp/ssl" -> "STOMP over TLS";
             case "http/web-stomp" -> "STOMP over WebSockets";
             case "https/web-stomp" -> "STOMP over WebSockets and TLS (HTTPS)";
+            case "mqtt" -> "MQTT";
+            case "mqtt/ssl" -> "MQTT over TLS";
+            case "http/web-mqtt" -> "MQTT over WebSockets";
+            case "https/web-mqtt" -> "MQTT over WebSockets and TLS (HTTPS)";
             case "clustering" -> "inter-node and CLI tool communication";
             case "http" -> "control API for the admin and CLI tools";
             case "http/prometheus" -> "Prometheus exporter API over HTTP";

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,10 +141,13 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
 
     private void write(List<String> plugins) {
         if (path == null) {
+            String variables = Plugins.optionalAmong(plugins).stream()
+                    .map(plugin -> Plugins.OPTIONAL.get(plugin) + "=true")
+                    .collect(Collectors.joining(" and "));
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "There is no enabled_plugins file, because neither LEVERET_CONFIG_DIR nor RABBITMQ_ENABLED_PLUGINS_FILE"
-                            + " is set. Start the node with LEVERET_STOMP=true or LEVERET_WEB_STOMP=true instead.");
+                            + " is set. Start the node with " + variables + " instead.");
         }
         try {
             write(path, plugins);

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class PluginVerbs {
 
-    private static final List<String> OPTIONAL = List.of(Plugins.STOMP, Plugins.WEB_STOMP);
+    private static final List<String> OPTIONAL = Plugins.optionalAmong(Plugins.OPTIONAL.keySet());
 
     private static final List<String> SUPPORTED = Plugins.with(OPTIONAL);
 
@@ -137,7 +137,7 @@ public final class PluginVerbs {
         call.print("Plugin archives directory: (none)");
         call.print("Plugin expansion directory: (none)");
         call.print("Enabled plugins file: " + (file == null ? "(none)" : file));
-        call.printInfo("The plugins are part of Leveret. All but those for STOMP are always enabled.");
+        call.printInfo("The plugins are part of Leveret. All but those for MQTT and STOMP are always enabled.");
     }
 
     private static boolean matchesPattern(String name, String pattern) {
