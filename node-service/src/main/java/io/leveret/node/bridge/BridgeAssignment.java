@@ -6,6 +6,7 @@ import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.ConnectionEpochs;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.cluster.metadata.TaskOwner;
@@ -62,6 +63,10 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
         return owner != null && owner.node().equals(self) && owner.boot() == boot;
     }
 
+    static boolean isBridgeTask(String task) {
+        return !ReplicaMove.isMoveTask(task) && !ConnectionEpochs.isEpoch(task);
+    }
+
     /** Returns the unassigned bridges that this node should take. Every node computes the same distribution. */
     List<String> tasksToClaim(Map<String, BridgePlan> plans) {
         Map<NodeName, Integer> counts = new TreeMap<>();
@@ -71,8 +76,8 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
             }
         }
         image.tasks()
-                .forEach((task, owner) -> counts.computeIfPresent(
-                        owner.node(), (name, count) -> ReplicaMove.isMoveTask(task) ? count : count + 1));
+                .forEach((task, owner) ->
+                        counts.computeIfPresent(owner.node(), (name, count) -> isBridgeTask(task) ? count + 1 : count));
         List<String> claims = new ArrayList<>();
         plans.forEach((task, plan) -> {
             if (plan.colocatedQueue() != null || image.tasks().containsKey(task)) {

@@ -15,7 +15,6 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.cluster.metadata.TaskOwner;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.IsolatingExecutor;
@@ -255,7 +254,8 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .map(failure -> failure.subject().bridgeKind())
                 .toList();
         Map<String, BridgePlan> desired = plans.byTask();
-        hasPlannedBridges = !desired.isEmpty() || !image.tasks().isEmpty();
+        hasPlannedBridges =
+                !desired.isEmpty() || image.tasks().keySet().stream().anyMatch(BridgeAssignment::isBridgeTask);
         for (Map.Entry<String, Bridge> entry : running.entrySet()) {
             BridgePlan plan = entry.getValue().plan();
             BridgePlan newPlan = desired.get(entry.getKey());
@@ -322,7 +322,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
             if (assignment.isOwnedLocally(owner)
                     && !isNeeded
                     && !running.containsKey(task)
-                    && !ReplicaMove.isMoveTask(task)) {
+                    && BridgeAssignment.isBridgeTask(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
             }
         });

@@ -11,6 +11,10 @@ public enum HeapBudget {
     DEFINITIONS(1, 2),
     /** Connections, channels and consumers. */
     CLIENTS(1, 2),
+    /** The topics of retained MQTT messages, which count towards {@link #OBJECTS}. */
+    RETAINED_TOPICS(1, 8),
+    /** The cluster's connected MQTT clients and pending wills, which count towards {@link #OBJECTS}. */
+    CLIENT_IDS(1, 16),
     /** State kept per publisher and queue. Shrinks as {@link #OBJECTS} fills up: see {@link #publisherStateLimit}. */
     PUBLISHER_STATE(1, 8),
     /** The limit for each kind of large policy or parameter, and for the permissions of a vhost. */

@@ -26,12 +26,15 @@ import io.leveret.node.clients.MemoryWaitLogger;
 import io.leveret.node.clients.SendSpool;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.mqtt.MqttContext;
+import io.leveret.node.cluster.mqtt.MqttService;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueueCopyDispatcher;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.safety.SafetyLog;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.DefinitionSync;
@@ -107,6 +110,7 @@ final class BrokerComponents {
     final Dependencies deps;
     final ClusterQueueDirectory queues;
     final VirtualHosts vhosts;
+    final MqttService mqtt;
     final Authenticator authenticator;
     final Permissions permissions;
     final ClientServer clients;
@@ -145,6 +149,7 @@ final class BrokerComponents {
         unroutable = newUnroutableLog();
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
+        mqtt = newMqttService();
         permissions = new Permissions(store);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
         authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
@@ -163,9 +168,7 @@ final class BrokerComponents {
                 clock,
                 faultHandler));
         clients.addProtocol(new AmqpProtocol(amqpConfig, pairManager::handle));
-        clients.shareHeapWith(this::definitionBytes);
-        store.limits().shareHeapWith(clients::clientHeapBytes);
-        queues.limitPublisherState(() -> HeapBudget.publisherStateLimit(objectBytes(), HeapBudget.heapBytes()));
+        shareHeap();
         MemoryWaitLogger.start(pool, clients.connections(), loops.all().get(0));
         usage.listenTo(transport, loops.next(), clients.connections());
         clients.connections().pruneDeletedExchanges(store);
@@ -191,6 +194,28 @@ final class BrokerComponents {
         listeners = new ControlAdapters.NodeListeners(config, clients.listeners());
         controlExecutor = loops.next();
         definitions = connectDefinitions();
+    }
+
+    private void shareHeap() {
+        IndexMemory indexes = deps.replicas().indexMemory();
+        indexes.shareHeapWith(this::objectBytes);
+        clients.shareHeapWith(() -> definitionBytes() + indexes.usedBytes());
+        deps.store().limits().shareHeapWith(() -> clients.clientHeapBytes() + indexes.usedBytes());
+        queues.limitPublisherState(() -> HeapBudget.publisherStateLimit(objectBytes(), HeapBudget.heapBytes()));
+    }
+
+    private MqttService newMqttService() {
+        return new MqttService(
+                new MqttContext(
+                        deps.store(),
+                        deps.replicas(),
+                        vhosts,
+                        pool,
+                        deps.loops(),
+                        deps.clock(),
+                        deps.randomness(),
+                        deps.config().willGrace().toMillis()),
+                deps.transport());
     }
 
     /** Lets the bridges import definitions from other clusters. */
@@ -248,7 +273,9 @@ final class BrokerComponents {
     }
 
     private long objectBytes() {
-        return definitionBytes() + clients.clientHeapBytes();
+        return definitionBytes()
+                + clients.clientHeapBytes()
+                + deps.replicas().indexMemory().usedBytes();
     }
 
     private long poolBytes() {

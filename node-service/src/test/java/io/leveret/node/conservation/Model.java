@@ -110,7 +110,7 @@ final class Model {
             case REFUSED -> mayBeFull(queue, message);
             case DUPLICATE -> queue.isDeduplicating();
             case RECONCILED, OVERLOADED -> !history.outages.isEmpty();
-            case AUTO_ACKED, RELEASED, CORRUPT, UNROUTABLE, RETURNED -> false;
+            case AUTO_ACKED, RELEASED, CORRUPT, UNROUTABLE, RETURNED, SUPERSEDED -> false;
             case QUEUE_DELETED, QUEUE_EXPIRED, QUEUE_LOST, QUEUE_AUTO_DELETED -> false;
         };
     }

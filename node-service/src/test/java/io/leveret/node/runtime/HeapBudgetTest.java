@@ -19,6 +19,8 @@ class HeapBudgetTest {
     private static final Set<HeapBudget> NOT_ADDED = EnumSet.of(
             HeapBudget.DEFINITIONS,
             HeapBudget.CLIENTS,
+            HeapBudget.RETAINED_TOPICS,
+            HeapBudget.CLIENT_IDS,
             HeapBudget.OBJECTS,
             HeapBudget.MESSAGES,
             HeapBudget.PUBLISHER_STATE,

@@ -15,7 +15,11 @@ public record QueueDefinition(
 
     public QueueType type() {
         QueueType declared = QueueType.declaredBy(arguments);
-        return declared == QueueType.QUORUM && kind() == QueueKind.DELAY ? QueueType.DELAY : declared;
+        if (declared != QueueType.QUORUM) {
+            return declared;
+        }
+        QueueKind kind = kind();
+        return kind == QueueKind.DELAY ? QueueType.DELAY : kind.isCompacted() ? QueueType.COMPACTED : declared;
     }
 
     /** Whether it was declared with {@code x-queue-type: quorum}. */

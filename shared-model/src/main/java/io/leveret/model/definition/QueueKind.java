@@ -14,7 +14,11 @@ public enum QueueKind {
     /** Receives a copy of each publish in the vhost, for a standby cluster on release 0.3.0. Administrators only. */
     STANDBY,
     /** Holds the messages of a delayed-message exchange until they are due. Users can only browse it. */
-    DELAY;
+    DELAY,
+    /** Has a record for each MQTT client that is connected, or whose will is pending. Closed to users. */
+    MQTT_SESSIONS,
+    /** Has the last retained MQTT message of each topic. Closed to users. */
+    MQTT_RETAINED;
 
     /** The name of a vhost's {@link #STANDBY} queue. */
     public static final String STANDBY_NAME = "amq.standby";
@@ -22,8 +26,19 @@ public enum QueueKind {
     /** Prefix of a {@link #DELAY} queue's name. The name of its exchange follows. */
     public static final String DELAY_PREFIX = "amq.delayed.";
 
+    public static final String MQTT_SESSIONS_NAME = "amq.mqtt.sessions";
+    public static final String MQTT_RETAINED_NAME = "amq.mqtt.retained";
+
     public static QueueKind of(String queue) {
-        return queue.equals(STANDBY_NAME) ? STANDBY : queue.startsWith(DELAY_PREFIX) ? DELAY : ORDINARY;
+        if (!queue.startsWith("amq.")) {
+            return ORDINARY;
+        }
+        return switch (queue) {
+            case STANDBY_NAME -> STANDBY;
+            case MQTT_SESSIONS_NAME -> MQTT_SESSIONS;
+            case MQTT_RETAINED_NAME -> MQTT_RETAINED;
+            default -> queue.startsWith(DELAY_PREFIX) ? DELAY : ORDINARY;
+        };
     }
 
     public static QueueKind of(QueueName queue) {
@@ -32,5 +47,10 @@ public enum QueueKind {
 
     public boolean isInternal() {
         return this != ORDINARY;
+    }
+
+    /** Whether the queue keeps only the last message of each routing key. Its messages are state, not a backlog. */
+    public boolean isCompacted() {
+        return this == MQTT_SESSIONS || this == MQTT_RETAINED;
     }
 }

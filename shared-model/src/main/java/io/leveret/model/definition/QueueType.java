@@ -32,7 +32,10 @@ public enum QueueType {
             Rule.IGNORES_POLICIES),
 
     /** Recognised in declarations and imports, but unsupported: no queue has this type. */
-    STREAM("stream", applyTo -> false);
+    STREAM("stream", applyTo -> false),
+
+    /** An internal queue that is {@linkplain QueueKind#isCompacted compacted}. It is stored and listed as a quorum queue. */
+    COMPACTED(QUORUM.keyword, QUORUM.policyScope, Rule.REPLICATES_BY_MAJORITY, Rule.IGNORES_POLICIES);
 
     /** The queue argument that selects the type. */
     public static final String ARGUMENT = "x-queue-type";
@@ -148,7 +151,7 @@ public enum QueueType {
                 .toList();
     }
 
-    /** Whether policies are ignored for this type, because a policy's limit would release delayed messages early. */
+    /** Whether policies are ignored for this type, because a policy's limit would remove messages that the broker needs. */
     public boolean ignoresPolicies() {
         return rules.contains(Rule.IGNORES_POLICIES);
     }

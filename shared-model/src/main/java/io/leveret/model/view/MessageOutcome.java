@@ -15,6 +15,7 @@ public enum MessageOutcome {
     QUEUE_DELETED(Category.REMOVED, "Queue deleted on request"),
     /** An earlier leader or the active cluster has removed the message, or the queue had it twice after a failover. */
     RECONCILED(Category.REMOVED, "Settled on another replica"),
+    SUPERSEDED(Category.REMOVED, "Replaced or cleared"),
     EXPIRED(Category.DISCARDED, "Expired"),
     MAXLEN(Category.DISCARDED, "Over the length limit"),
     REJECTED(Category.DISCARDED, "Rejected by a consumer"),

@@ -48,6 +48,7 @@ class UpgradeIT {
             "delivery_count_mode",
             "diagnosis_silences",
             "link_reports",
+            "mqtt",
             "pending_dead_letters",
             "policy_batches",
             "policy_inheritance",

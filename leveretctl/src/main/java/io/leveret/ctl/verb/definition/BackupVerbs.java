@@ -20,6 +20,7 @@ import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,8 @@ public final class BackupVerbs {
         List<JsonNode> delayQueues = delayQueues(definitions);
         int delayQueueCount = 0;
         boolean hasBinaryKeys = false;
-        for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
+        for (JsonNode queue : Stream.of(delayQueues, definitions.path("queues").values(), retainedQueues(definitions))
+                .flatMap(Collection::stream)
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
             String name = queue.path("name").asString("");
@@ -124,6 +126,15 @@ public final class BackupVerbs {
                         .put(
                                 "name",
                                 QueueKind.DELAY_PREFIX + exchange.path("name").asString("")))
+                .toList();
+    }
+
+    /** Returns the queues of retained MQTT messages. A vhost that has none yields no pages. */
+    private static List<JsonNode> retainedQueues(JsonNode definitions) {
+        return definitions.path("vhosts").values().stream()
+                .<JsonNode>map(vhost -> ValueFormatter.newObject()
+                        .put("vhost", vhost.path("name").asString(""))
+                        .put("name", QueueKind.MQTT_RETAINED_NAME))
                 .toList();
     }
 

@@ -335,7 +335,7 @@ public final class PermissionChecker {
         // Restrict internal queues, except for WRITE (bind and unbind), so that old bindings can be removed.
         if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
-            if (kind == QueueKind.DELAY) {
+            if (kind == QueueKind.DELAY || kind.isCompacted()) {
                 throw refusal(principal, "internal queue " + queue, null);
             } else if (kind == QueueKind.STANDBY) {
                 checkAdministrator("internal queue " + queue);

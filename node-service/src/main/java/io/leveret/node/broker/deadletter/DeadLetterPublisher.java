@@ -5,7 +5,6 @@ import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.deadletter.RouteResolver.Route;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
@@ -49,11 +48,12 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final RouteResolver.Services services;
     private final Definitions definitions;
     private final QueueName queue;
     private final long incarnation;
-    private final boolean isDelayQueue;
+    /** Whether the messages are delayed ones or wills, which leave this way without having failed. */
+    private final boolean isReleasing;
+
     private final SerialExecutor executor;
     private final DeadLetterStore store;
     private final RouteResolver routes;
@@ -93,8 +93,8 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             DeadLetterSource source,
             SerialExecutor executor,
             DeadLetterStore store) {
-        this.services = services;
-        this.isDelayQueue = QueueKind.of(queue) == QueueKind.DELAY;
+
+        this.isReleasing = QueueKind.of(queue).isInternal();
         this.definitions = services.definitions();
         this.queue = queue;
         this.incarnation = source.incarnation();
@@ -160,9 +160,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         } else if (route == null && !attempt.isCaughtUp) {
             awaitingCatchUp.add(letter);
             catchUp();
-        } else if (isDelayQueue) {
-            logDiscard(cause);
-            services.vhosts().recordUnroutable(DelayQueue.exchangeOf(queue), letter.message);
+        } else if (isReleasing) {
+            if (QueueKind.of(queue) == QueueKind.DELAY) {
+                logDiscard(cause);
+            }
+            routes.recordUnroutable(letter.message);
             complete(attempt, MessageOutcome.UNROUTABLE);
         } else {
             logDiscard(cause);
@@ -254,7 +256,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             park(attempt);
         } else {
             notifier.onCompleted(attempt.id, route.queues());
-            complete(attempt, isDelayQueue ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
+            complete(attempt, isReleasing ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
         }
     }
 

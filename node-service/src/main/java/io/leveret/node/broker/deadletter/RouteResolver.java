@@ -1,11 +1,16 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.mqtt.SessionRecord;
+import io.leveret.node.broker.mqtt.Will;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.QueueEvent;
@@ -19,6 +24,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts and routes the dead letters of one queue by the current definitions. Owned by the queue's executor. */
@@ -53,18 +59,49 @@ final class RouteResolver {
         if (target == null || vhost == null) {
             return null;
         }
+        if (QueueKind.of(queue) == QueueKind.MQTT_SESSIONS) {
+            return resolveWill(vhost, willOf(message));
+        }
         DeathHeaders.DeadLetter converted = DeathHeaders.toDeadLetter(
                 message, queue, reason, attempts, target, services.clock().currentTimeMillis());
         PublishPath path = vhost.publishPath(PublishSource.DEAD_LETTER);
-        RoutedMessage routed;
-        try {
-            routed = path.admit(converted.message());
-        } catch (BrokerException e) {
-            return null; // the exchange does not exist
-        }
+        RoutedMessage routed = admit(path, converted.message());
         List<QueueHandle> queues = new ArrayList<>(routed.queues());
         queues.removeIf(handle -> converted.isCycle(handle.name().value(), isAtLeastOnce));
         return routed.queues().isEmpty() ? null : new Route(path, routed.message(), queues);
+    }
+
+    private @Nullable Route resolveWill(VirtualHost vhost, Will will) {
+        PublishPath path = vhost.publishPath(PublishSource.DEAD_LETTER);
+        RoutedMessage routed = admit(path, will.messageAt(services.clock().currentTimeMillis()));
+        List<QueueHandle> queues = new ArrayList<>(routed.queues());
+        QueueHandle retained = will.isRetained() ? vhost.findQueue(QueueKind.MQTT_RETAINED_NAME, "") : null;
+        if (retained != null) {
+            queues.add(retained);
+        }
+        return queues.isEmpty() ? null : new Route(path, routed.message(), queues);
+    }
+
+    private static Will willOf(Message record) {
+        return Objects.requireNonNull(SessionRecord.decode(record.body()).will());
+    }
+
+    private static RoutedMessage admit(PublishPath path, Message message) {
+        try {
+            return path.admit(message);
+        } catch (BrokerException e) {
+            return new RoutedMessage(message, List.of()); // the exchange does not exist
+        }
+    }
+
+    /** Counts a delayed message or a will that has no route at its exchange. */
+    void recordUnroutable(Message message) {
+        if (QueueKind.of(queue) == QueueKind.DELAY) {
+            services.vhosts().recordUnroutable(DelayQueue.exchangeOf(queue), message);
+        } else {
+            Message will = willOf(message).message();
+            services.vhosts().recordUnroutable(new ExchangeName(queue.vhost(), will.exchange()), will);
+        }
     }
 
     /** Returns the queue's strategy. If it has lost its dead-letter exchange, that is the last one, or true if unknown. */

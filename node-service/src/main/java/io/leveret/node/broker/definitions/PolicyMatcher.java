@@ -103,7 +103,9 @@ public final class PolicyMatcher {
     /** Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues. */
     public EffectivePolicy forQueue(QueueDefinition queue) {
         QueueType type = queue.type();
-        if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
+        if (type == QueueType.COMPACTED) {
+            return EffectivePolicy.NONE.withMirroring(MqttQueues.MIRRORING);
+        } else if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
             return EffectivePolicy.NONE.withMirroring(MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         // All releases must compute the same mirroring here, because it affects leader election.

@@ -104,7 +104,10 @@ public enum Feature {
     PENDING_DEAD_LETTERS("Replicate which messages of a classic queue wait for their dead-letter targets"),
 
     /** An older node cannot apply {@link ClusterCommand.DeclareAll}. */
-    DECLARATION_BATCHES("Commit consecutive no-wait declarations together");
+    DECLARATION_BATCHES("Commit consecutive no-wait declarations together"),
+
+    /** An older node closes the inter-node link when it receives an MQTT request, and does not compact queues. */
+    MQTT("Serve MQTT, with replicated wills and retained messages");
 
     private final String description;
 

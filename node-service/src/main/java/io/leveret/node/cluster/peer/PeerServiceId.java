@@ -34,7 +34,9 @@ public enum PeerServiceId {
     /** Renews and releases the leases that let a node route publishes. Requires the routing_lease feature flag. */
     ROUTING_LEASE(15),
     /** Asks a node which of its links work. Requires the link_reports feature flag. */
-    LINK_REPORTS(16);
+    LINK_REPORTS(16),
+    /** Acquires MQTT client ids, and reads retained messages. Requires the mqtt feature flag. */
+    MQTT(17);
 
     private final int number;
 

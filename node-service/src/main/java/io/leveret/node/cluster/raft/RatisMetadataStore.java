@@ -12,6 +12,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.ConnectionEpochs;
 import io.leveret.node.cluster.metadata.DefinitionLimits;
 import io.leveret.node.cluster.metadata.IsolatingListener;
 import io.leveret.node.cluster.metadata.LogPosition;
@@ -283,7 +284,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (localNode != null && localNode.boot() == identity.boot() && !next.isMember(localNode.name())) {
                 voterRemoval.onSelfRemoved();
             }
-            if (!before.equals(next.definitions()) || image.generation() != next.generation()) {
+            if (!before.equals(next.definitions())
+                    || image.generation() != next.generation()
+                    || !ConnectionEpochs.areSame(image, next)) {
                 definitionsVersion = entry;
             }
             if (next.differsObservably(image, delta)) {
@@ -368,7 +371,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return commits.lastApplied();
     }
 
-    /** Returns the last entry that changed the definitions. Updated before the change is visible. Thread-safe. */
+    /** Returns the last entry that changed the definitions or the {@link ConnectionEpochs}. Updated before the change is visible. Thread-safe. */
     public LogPosition definitionsVersion() {
         return definitionsVersion;
     }

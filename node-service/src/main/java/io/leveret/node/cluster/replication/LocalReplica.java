@@ -6,6 +6,7 @@ import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.context.EndOfBatchTask;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.replication.context.QueuePolicy;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
@@ -57,6 +58,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     private final PendingHellos pendingHellos = new PendingHellos();
     private final KeyMemory.Account keyAccount;
+    /** Reserves the index of a compacted queue while this replica is a mirror. */
+    private final IndexMemory.@Nullable Account indexAccount;
+
     private BodyEvictor bodyEvictor;
     private QueuePolicy policy;
     private @Nullable Leadership leadership;
@@ -86,6 +90,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         this.loop = loop;
         this.policy = initial.policy();
         this.keyAccount = context.keyMemory.newAccount();
+        this.indexAccount = context.indexMemory.newAccount(initial.name());
         IsolatingExecutor executor = new IsolatingExecutor(loop.executor(), this::onFailure);
         ReplicaState state = initial.state();
         ReplicaPeers peers = new ReplicaPeers(context);
@@ -279,6 +284,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         rebuild.drainDeferredReclaims().forEach(ReclaimRequest::dropStream);
         bodyEvictor.close();
         keyAccount.close();
+        updateIndexAccount();
+    }
+
+    private void updateIndexAccount() {
+        if (indexAccount != null) {
+            indexAccount.estimate(mirroring == null ? 0 : state().queue().live().count());
+        }
     }
 
     /** Pauses or resumes the leader. Without a Raft majority, a leader neither accepts nor delivers messages. */
@@ -441,6 +453,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             mirroring.endOfBatch();
         }
         keyAccount.update(state().queue().keys());
+        updateIndexAccount();
         disk().endOfBatch();
     }
 

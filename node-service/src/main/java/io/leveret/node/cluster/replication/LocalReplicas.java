@@ -21,6 +21,7 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.context.ClaimSource;
 import io.leveret.node.cluster.replication.context.DeadLetterSinkFactory;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.replication.context.LeaderTotals;
 import io.leveret.node.cluster.replication.context.OriginSink;
 import io.leveret.node.cluster.replication.context.ProposalBatcher;
@@ -231,6 +232,10 @@ public final class LocalReplicas {
     /** Sets the source that tells new leaders when consumers have claimed. Call once, before {@link #start}. */
     public void setClaimSource(ClaimSource source) {
         context.setClaimSource(source);
+    }
+
+    public IndexMemory indexMemory() {
+        return context.indexMemory;
     }
 
     public KeyMemory keyMemory() {

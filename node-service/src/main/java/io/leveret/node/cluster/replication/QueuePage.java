@@ -9,10 +9,12 @@ import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.leader.CompactedQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -57,6 +59,11 @@ public record QueuePage(
     private static CompletionStage<QueuePage> readOnExecutor(LocalReplica replica, Cursor start) {
         LiveMessages live = queueState(replica, start).live();
         MessageId until = Collections.min(List.of(start.until, replica.state().end()));
+        CompactedQueue compacted =
+                Objects.requireNonNull(replica.leadership(start.epoch)).compacted();
+        if (compacted != null && !compacted.suspendCompaction(until)) {
+            throw new QueueUnavailableException("it was compacted while it was read");
+        }
         List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
         for (LiveMessage message = live.next(start.after);

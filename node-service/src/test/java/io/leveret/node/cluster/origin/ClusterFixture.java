@@ -14,15 +14,21 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.QueueOutcomes;
 import io.leveret.node.LoggedErrors;
+import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.PublishServices;
+import io.leveret.node.broker.vhost.VhostServices;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.cluster.mqtt.MqttContext;
+import io.leveret.node.cluster.mqtt.MqttService;
 import io.leveret.node.cluster.peer.LinkProbe;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
@@ -38,6 +44,7 @@ import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
@@ -75,6 +82,9 @@ final class ClusterFixture implements AutoCloseable {
     long tickMillis = 20;
     long publishDeadlineMillis = 20_000;
     long mirrorDeadlineMillis = 30_000;
+    /** If set, the nodes have an MQTT store, and route dead letters. */
+    @Nullable
+    Duration willGrace;
 
     ClusterFixture(Path directory, String... names) throws IOException {
         this(directory, cluster -> {}, names);
@@ -141,6 +151,9 @@ final class ClusterFixture implements AutoCloseable {
 
         @Nullable
         ClusterReplies replies;
+
+        @Nullable
+        MqttService mqtt;
 
         Member(NodeName name) {
             this.name = name;
@@ -216,6 +229,28 @@ final class ClusterFixture implements AutoCloseable {
                     clock,
                     TimeUnit.MILLISECONDS.toNanos(publishDeadlineMillis)));
             replies = ClusterReplies.register(directory, transport, loops.all().get(0), new SecureRandomness());
+            if (willGrace != null) {
+                startMqtt(clock);
+            }
+        }
+
+        private void startMqtt(SystemClock clock) {
+            MessagePool pool = new MessagePool(() -> 64 << 20);
+            PublishServices publishing = new PublishServices(
+                    name.value(),
+                    16 << 20,
+                    replies,
+                    vhost -> null,
+                    (vhost, exchange, copies) -> {},
+                    (exchange, message, isReturned) -> {},
+                    pool);
+            VirtualHosts vhosts =
+                    new VirtualHosts(new VhostServices(store, directory, loop(0), new SecureRandomness(), publishing));
+            replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
+            mqtt = new MqttService(
+                    new MqttContext(
+                            store, replicas, vhosts, pool, loops, clock, new SecureRandomness(), willGrace.toMillis()),
+                    transport);
         }
 
         /** Blocks the node's event loops and metadata until {@link #thaw}. Its sockets stay open. */

@@ -345,6 +345,20 @@ public final class QueueLeader {
         }
     }
 
+    /** Turns a ready message into a dead letter. Does nothing for any other. */
+    public void deadLetter(MessageId id) {
+        executor.assertInExecutor();
+        if (readySet.take(id.epoch(), id.index())) {
+            deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED);
+            scheduleTurn();
+        }
+    }
+
+    /** Whether dead letters wait for a target that cannot take them. */
+    public boolean hasBlockedDeadLetters() {
+        return deadLetters.blockage() != null;
+    }
+
     // Operations on the whole queue.
 
     /** Called with the last events that all in-sync replicas have received and have on disk. */

@@ -83,7 +83,8 @@ final class SettleBatch {
     private static QueueEvent toEvent(IdRangeSet ids, MessageOutcome outcome) {
         return switch (outcome) {
             case PURGED -> new QueueEvent.Purged(ids);
-            case ACKED, AUTO_ACKED, MOVED, DELETED, RECONCILED -> new QueueEvent.Settled(ids, QueueEvent.Reason.ACKED);
+            case ACKED, AUTO_ACKED, MOVED, DELETED, RECONCILED, SUPERSEDED ->
+                new QueueEvent.Settled(ids, QueueEvent.Reason.ACKED);
             case EXPIRED -> new QueueEvent.Settled(ids, QueueEvent.Reason.EXPIRED);
             case MAXLEN -> new QueueEvent.Settled(ids, QueueEvent.Reason.OVERFLOW);
             case REJECTED -> new QueueEvent.Settled(ids, QueueEvent.Reason.REJECTED);

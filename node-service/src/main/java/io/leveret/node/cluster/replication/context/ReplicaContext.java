@@ -42,6 +42,7 @@ public final class ReplicaContext {
     public final RecoveredMessageCounts recoveredCounts = new RecoveredMessageCounts();
     public final RecoveredPromotions recoveredPromotions = new RecoveredPromotions();
     public final KeyMemory keyMemory = new KeyMemory(HeapBudget.DEDUPLICATION_KEYS.bytes());
+    public final IndexMemory indexMemory = new IndexMemory();
     public final DeletionLog deletionLog;
     public final OutcomeRegistry outcomes;
     public final PeerBacklogTracker peerBacklog;

@@ -57,7 +57,7 @@ public record ReplicaSet(
         return count;
     }
 
-    boolean hasAbandoned() {
+    public boolean hasAbandoned() {
         return replicas.stream().anyMatch(Replica::isAbandoned);
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.leader;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
@@ -17,13 +18,11 @@ import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.LiveMessage;
-import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.RecentMessages;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.context.BackfillReader;
 import io.leveret.node.cluster.replication.context.QueuePolicy;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
@@ -47,10 +46,7 @@ import io.leveret.node.cluster.replication.flow.MirrorWindows;
 import io.leveret.node.cluster.replication.storage.CoalescingTimer;
 import io.leveret.node.cluster.replication.storage.ReplicaDisk;
 import io.leveret.node.runtime.Cancellable;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -87,14 +83,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final ConditionalDeleter conditionalDeleter;
     private final AutoDelete autoDelete;
     private final CorruptBodyRepairer bodyRepairer;
-    private final LastCommitTracker commitTracker;
-
-    /** Synchronisation rate of each mirror, by node number. Only used by {@link #status}. */
-    private final Map<Integer, SyncRateMeter> syncRates = new HashMap<>();
+    private final ReplicationStatusReporter statusReporter;
 
     private final CoalescingTimer.Task lagCheck;
 
     private @Nullable ConfirmTrace trace;
+    private @Nullable CompactedQueue compacted;
 
     private boolean isClosed;
     private boolean isConsumerLost;
@@ -114,7 +108,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.core = new LeaderCore(state, placement, policy.replication(), this, proposals);
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
-        this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
+        this.statusReporter = new ReplicationStatusReporter(replica, core, windows);
         this.recentMessages = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
                 new LeaderDependencies(
@@ -126,7 +120,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                         (requests, callback) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                         context.deliveryMemory(),
-                        createDeadLetterSink(placement, policy),
+                        createDeadLetterSink(placement),
                         context.keyMemory,
                         inheritance,
                         this),
@@ -161,11 +155,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
-    private DeadLetterSink createDeadLetterSink(ReplicaSet placement, QueuePolicy policy) {
+    private DeadLetterSink createDeadLetterSink(ReplicaSet placement) {
         DeadLetterSource source = new DeadLetterSource(replica.incarnation(), placement.epoch());
         DeadLetterSink sink = context.deadLetterSinkFactory().create(replica.name(), source, replica.executor());
-        // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
-        return policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink);
+        // Delayed messages and wills leave through the dead-letter sink, but must not be counted as dead letters.
+        return QueueKind.of(replica.name()).isInternal() ? sink : context.totals.withCounters(sink);
     }
 
     private Inheritance inherit(ReplicaSet placement) {
@@ -204,7 +198,16 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             // Without a journal and mirrors, nothing else would commit it.
             replica.endOfBatchTask().schedule();
         }
-        return recentMessages.append(event);
+        MessageId id = recentMessages.append(event);
+        if (compacted != null && event instanceof QueueEvent.Published published) {
+            compacted.onAdded(id, published.message());
+        }
+        return id;
+    }
+
+    /** Returns null unless the queue is compacted, and its vhost is active. */
+    public @Nullable CompactedQueue compacted() {
+        return compacted;
     }
 
     public long epoch() {
@@ -241,6 +244,17 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (policy.mode() == QueueMode.PASSIVE) {
             queue.ledger().markAsCopy();
         }
+        setCompacting(policy.mode() == QueueMode.SERVING
+                && QueueKind.of(replica.name()).isCompacted());
+    }
+
+    private void setCompacting(boolean isEnabled) {
+        if (isEnabled && compacted == null) {
+            compacted = new CompactedQueue(replica, core, queue, this);
+        } else if (!isEnabled && compacted != null) {
+            compacted.close();
+            compacted = null;
+        }
     }
 
     public void onOriginMessage(OriginMessage.ToLeader message) {
@@ -248,7 +262,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void handleOriginMessage(OriginMessage.ToLeader message) {
-        if (conditionalDeleter.isFenced()) {
+        if (conditionalDeleter.isFenced()
+                || (compacted != null
+                        && message instanceof OriginMessage.Publish next
+                        && compacted.mustDefer(next.message()))) {
             core.refuse(message);
             return;
         }
@@ -319,7 +336,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     /** Ends a batch of work: commits events, responds to publishers, and sends the new events to the mirrors. */
     public void endOfBatch() {
         admission.endOfBatch();
+        if (compacted != null) {
+            compacted.compact();
+        }
         driver.endOfBatch();
+        if (compacted != null) {
+            compacted.endOfBatch();
+        }
         if (trace != null) {
             trace.checkProgress();
         }
@@ -351,16 +374,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public void tick(long nowNanos) {
         driver.tick(nowNanos);
         admission.tick(nowNanos);
-        sampleCommits(nowNanos);
+        statusReporter.sampleCommits(nowNanos);
     }
 
     /** Returns whether this leader has no timeout pending, and therefore needs no regular ticks. */
     public boolean isIdle() {
         return core.isIdle() && admission.isEmpty() && !plannedMove().isInProgress();
-    }
-
-    private void sampleCommits(long nowNanos) {
-        commitTracker.sample(nowNanos, core.committed(), core.state().tailSize() > 0);
     }
 
     /** Called when the link to another replica closes. */
@@ -385,42 +404,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     public ReplicationStatus status() {
-        List<ReplicationStatus.Mirror> mirrors = new ArrayList<>();
-        for (MirrorSession session : core.sessions()) {
-            NodeName node = context.nodeNumbers().name(session.node());
-            if (node != null) {
-                mirrors.add(mirrorStatus(session, node));
-            }
-        }
-        ReplicaState state = replica.state();
-        long now = context.clock.nanoTime();
-        sampleCommits(now);
-        QueuePlacement placement = context.store.cluster().placement(replica.incarnation());
-        return new ReplicationStatus(
-                context.store.localNode(),
-                core.epoch(),
-                state.queue().live().count(),
-                placement == null || placement.abandoned().isEmpty() ? 0 : state.missingCount(),
-                state.tailSize(),
-                commitTracker.timeSinceCommit(now),
-                commitTracker.stallTime(now),
-                mirrors);
-    }
-
-    private ReplicationStatus.Mirror mirrorStatus(MirrorSession session, NodeName node) {
-        long missing = session.missingCount();
-        LiveMessages live = replica.state().queue().live();
-        long averageBytes = live.bytes() / Math.max(1, live.count());
-        long events = session.unackedEvents(replica.state().end());
-        long bytes = windows.unackedBytes(session);
-        if (!session.isSynchronising) {
-            syncRates.remove(session.node());
-            return new ReplicationStatus.Mirror(node, missing, false, missing * averageBytes, 0, events, bytes);
-        }
-        SyncRateMeter meter = syncRates.computeIfAbsent(session.node(), key -> new SyncRateMeter());
-        long messagesPerSecond = meter.sample(context.clock.nanoTime(), missing);
-        return new ReplicationStatus.Mirror(
-                node, missing, true, missing * averageBytes, messagesPerSecond * averageBytes, events, bytes);
+        return statusReporter.status();
     }
 
     /** Pauses this leader when the node loses the majority, and resumes it afterwards. */
@@ -456,6 +440,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     public void close() {
         isClosed = true;
+        setCompacting(false);
         flushScheduler.close();
         admission.close();
         if (trace != null) {
@@ -588,7 +573,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             return null;
         }
         restoreHandler.beforePublish();
-        MessageId id = queue.publish(message, publishId, floor, isResent);
+        MessageId id = compacted != null
+                ? compacted.publish(message, publishId, floor, isResent)
+                : queue.publish(message, publishId, floor, isResent);
         if (trace != null && id != null) {
             trace.onAccepted(id, message);
         }
@@ -635,6 +622,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public void onMerged(MessageId id) {
         context.totals.recordMerged();
         queue.onMerged(id);
+        if (compacted != null) {
+            compacted.load();
+        }
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.api.MessageOperations;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.node.broker.definitions.MqttQueues;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -74,7 +76,10 @@ public final class BackupResource {
 
     public void addTo(Routes routes) {
         routes.add(MessageOperations.BACKUP_READ, request -> withQueue(request, this::read))
-                .add(MessageOperations.BACKUP_RESTORE, request -> withQueue(request, this::restore))
+                .add(MessageOperations.BACKUP_RESTORE, request -> {
+                    declareIfRetained(request);
+                    return withQueue(request, this::restore);
+                })
                 .add(MessageOperations.BACKUP_WRITE, this::write);
     }
 
@@ -91,6 +96,18 @@ public final class BackupResource {
             throw queueGone();
         }
         return queue;
+    }
+
+    /** Creates the queue of retained messages for a restore, because definitions omit it. */
+    private void declareIfRetained(ControlRequest request) {
+        QueueName name = QueueResource.name(request);
+        if (QueueKind.of(name) == QueueKind.MQTT_RETAINED
+                && request.login() == null
+                && resources.store().image().queue(name) == null) {
+            resources.requireFeature(Feature.MQTT);
+            // A refusal, as for a vhost that is not imported yet, is reported as a missing queue.
+            Await.result(resources.requireWritable().submit(MqttQueues.declaration(name)));
+        }
     }
 
     /** Runs the action, and reports any failure as 410 Gone if the queue was deleted in the meantime. */

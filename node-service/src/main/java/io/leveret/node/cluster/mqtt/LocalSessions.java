@@ -1,0 +1,216 @@
+package io.leveret.node.cluster.mqtt;
+
+import io.leveret.model.Causes;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.MqttQueues;
+import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.mqtt.ClientSession;
+import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.SessionRecord;
+import io.leveret.node.broker.mqtt.SessionRecord.Owner;
+import io.leveret.node.broker.mqtt.SessionStore;
+import io.leveret.node.broker.mqtt.SessionStore.Eviction;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.cluster.peer.PeerResponse;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client ids that this node's connections own or ask for. A session stays registered until the coordinator has recorded its end, so that an eviction which overtakes that request still learns whether a will is due. Thread-safe.
+ */
+final class LocalSessions {
+    /** Well below the request timeout, after which a node counts as silent. */
+    private static final long EVICTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final MqttContext context;
+    private final RequestSender sender;
+    private final RetainedClient retained;
+    private final SessionPrerequisites prerequisites;
+    private final Map<Owner, Session> sessions = new ConcurrentHashMap<>();
+    private final AtomicLong lastNumber = new AtomicLong();
+
+    LocalSessions(MqttContext context, RequestSender sender, RetainedClient retained) {
+        this.context = context;
+        this.sender = sender;
+        this.retained = retained;
+        this.prerequisites = new SessionPrerequisites(context);
+    }
+
+    ClientSession open(SessionStore.Request request, SerialExecutor executor, Consumer<Eviction> onEvicted) {
+        Session session = new Session(request, executor, onEvicted);
+        session.prepare(request, 0);
+        return session;
+    }
+
+    /** Closes a connection for a new owner of its client id. Fails if that takes longer, so that the caller asks again. */
+    CompletionStage<Closure> evict(Owner owner) {
+        Session session = sessions.get(owner);
+        if (session == null) {
+            return CompletableFuture.completedFuture(Closure.NORMAL);
+        }
+        CompletableFuture<Closure> result = session.closed.copy();
+        session.executor.execute(() -> {
+            session.executor.schedule(
+                    () -> result.completeExceptionally(new QueueUnavailableException("the connection is closing")),
+                    EVICTION_WAIT_NANOS);
+            session.evict(Eviction.TAKEN_OVER);
+        });
+        return result;
+    }
+
+    /** Closes the connections whose epoch has ended, or whose vhost has lost one of its MQTT queues. */
+    void evictFenced() {
+        for (Session session : sessions.values()) {
+            if (session.isFenced()) {
+                session.executor.execute(() -> session.evict(Eviction.FENCED));
+            }
+        }
+    }
+
+    private final class Session implements ClientSession {
+        private static final Owner UNASSIGNED = new Owner("", 0);
+
+        final SerialExecutor executor;
+        final CompletableFuture<Closure> closed = new CompletableFuture<>();
+        private final CompletableFuture<Void> opened = new CompletableFuture<>();
+        private final VhostName vhost;
+        private final String clientId;
+        private final Consumer<Eviction> onEvicted;
+        private Owner owner = UNASSIGNED;
+        private boolean isEvicted;
+        /** Whether a coordinator may have received the request to open. */
+        private boolean mayBeRecorded;
+
+        Session(SessionStore.Request request, SerialExecutor executor, Consumer<Eviction> onEvicted) {
+            this.vhost = request.vhost();
+            this.clientId = request.clientId();
+            this.executor = executor;
+            this.onEvicted = onEvicted;
+        }
+
+        void prepare(SessionStore.Request request, int attempt) {
+            prerequisites
+                    .ensure(vhost)
+                    .whenCompleteAsync(
+                            (epoch, failure) -> {
+                                if (closed.isDone()) {
+                                    return;
+                                }
+                                if (failure != null && Causes.unwrap(failure) instanceof BrokerException refusal) {
+                                    opened.completeExceptionally(refusal);
+                                } else if (failure != null || !context.isActive(epoch)) {
+                                    retry(attempt, () -> prepare(request, attempt + 1));
+                                } else {
+                                    owner = new Owner(epoch, lastNumber.incrementAndGet());
+                                    sessions.put(owner, this);
+                                    SessionRecord record =
+                                            new SessionRecord(owner, SessionRecord.State.CONNECTED, 0, request.will());
+                                    sendOpen(new MqttRequest.Open(vhost, clientId, request.isCleanStart(), record), 0);
+                                }
+                            },
+                            executor);
+        }
+
+        private void sendOpen(MqttRequest.Open request, int attempt) {
+            if (isFenced()) {
+                evict(Eviction.FENCED);
+            }
+            if (isEvicted || closed.isDone()) {
+                return;
+            }
+            boolean wasSent = mayBeRecorded;
+            mayBeRecorded = true;
+            sender.sendToLeader(MqttQueues.sessions(vhost), request, executor).thenAccept(response -> {
+                if (!(response instanceof PeerResponse.Success success)) {
+                    mayBeRecorded = wasSent || !(response instanceof PeerResponse.NotSent);
+                    retry(attempt, () -> sendOpen(request, attempt + 1));
+                } else if (!RequestSender.readerOf(success.payload()).getFlag()) {
+                    opened.completeExceptionally(new BrokerException(
+                            BrokerException.Kind.RESOURCE_ERROR,
+                            "queue " + MqttQueues.sessions(vhost)
+                                    + " has no room for another client. Raise the nodes' heap"));
+                } else if (isOwner()) {
+                    opened.complete(null);
+                }
+            });
+        }
+
+        private void retry(int attempt, Runnable task) {
+            executor.schedule(task, RequestSender.BACKOFF_NANOS.delay(attempt));
+        }
+
+        boolean isFenced() {
+            return !hasCoordinator() || context.store().image().queue(MqttQueues.retained(vhost)) == null;
+        }
+
+        /** False if nobody needs to hear from this session: its record is gone, or will be treated as orphaned. */
+        private boolean hasCoordinator() {
+            DefinitionsImage image = context.store().image();
+            return context.isActive(owner.epoch())
+                    && image.queue(MqttQueues.sessions(vhost)) != null
+                    && image.role(vhost) != VhostReplicationState.Role.PASSIVE;
+        }
+
+        void evict(Eviction cause) {
+            if (!isEvicted && !closed.isDone()) {
+                isEvicted = true;
+                onEvicted.accept(cause);
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> opened() {
+            return opened;
+        }
+
+        @Override
+        public boolean isOwner() {
+            return !isEvicted && !closed.isDone() && context.isActive(owner.epoch());
+        }
+
+        @Override
+        public CompletionStage<Boolean> retain(Message message) {
+            return retained.write(vhost, owner.epoch(), message, executor);
+        }
+
+        @Override
+        public CompletionStage<RetainedPage> readRetained(String bindingKey, @Nullable String after, int maxCount) {
+            return retained.readForSubscription(
+                    new MqttRequest.Read(
+                            vhost, bindingKey, after, maxCount, Integer.MAX_VALUE, RetainedClient.PAGE_BYTES),
+                    executor);
+        }
+
+        @Override
+        public void close(CloseReason reason, long willDelayMillis) {
+            Closure closure = new Closure(reason, willDelayMillis);
+            if (closed.complete(closure)) {
+                sendClose(new MqttRequest.Close(vhost, clientId, owner, closure), 0);
+            }
+        }
+
+        private void sendClose(MqttRequest.Close request, int attempt) {
+            if (!mayBeRecorded || !hasCoordinator()) {
+                sessions.remove(owner);
+                return;
+            }
+            sender.sendToLeader(MqttQueues.sessions(vhost), request, executor).thenAccept(response -> {
+                if (response instanceof PeerResponse.Success) {
+                    sessions.remove(owner);
+                } else {
+                    retry(attempt, () -> sendClose(request, attempt + 1));
+                }
+            });
+        }
+    }
+}

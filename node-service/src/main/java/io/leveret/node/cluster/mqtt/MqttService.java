@@ -1,0 +1,120 @@
+package io.leveret.node.cluster.mqtt;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.node.broker.definitions.MqttQueues;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.ClientSession;
+import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.RetainedStore;
+import io.leveret.node.broker.mqtt.SessionStore;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ConnectionEpochs;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's part of the MQTT store. Every node has one, because it may lead a vhost's queues without serving MQTT itself. It has no threads, and no timers before those queues exist. Thread-safe.
+ */
+public final class MqttService implements SessionStore, RetainedStore {
+    private final MqttContext context;
+    private final PublishBarrier barrier;
+    private final RetainedClient retained;
+    private final LeaderDispatcher leaders;
+    private final LocalSessions sessions;
+    /** The epochs in the last metadata that the listener has seen. */
+    private volatile Set<String> epochs = Set.of();
+
+    /** Must be created before the first link opens. */
+    public MqttService(MqttContext context, PeerTransport transport) {
+        this.context = context;
+        RequestSender sender = new RequestSender(context, transport, this::handle);
+        barrier = new PublishBarrier(context, sender);
+        retained = new RetainedClient(context, sender, barrier);
+        leaders = new LeaderDispatcher(context, sender, barrier);
+        sessions = new LocalSessions(context, sender, retained);
+        context.store().addListener(this::onMetadataChanged);
+        watchAll(context.store().cluster());
+    }
+
+    private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
+        Set<String> active = image.tasks().isEmpty() ? Set.of() : ConnectionEpochs.active(image);
+        boolean mayFence = delta.isReload() || !active.containsAll(epochs);
+        epochs = active;
+        if (delta.isReload()) {
+            watchAll(image);
+        }
+        for (ClusterDelta.PlacementChange change : delta.placements()) {
+            mayFence |= change.after() == null && QueueKind.of(change.queue()).isCompacted();
+            watch(change.queue());
+        }
+        if (mayFence) {
+            sessions.evictFenced();
+        }
+    }
+
+    private void watchAll(ClusterImage image) {
+        image.placements().keySet().forEach(this::watch);
+    }
+
+    private void watch(QueueName queue) {
+        if (QueueKind.of(queue) == QueueKind.MQTT_SESSIONS) {
+            leaders.watch(queue);
+        }
+    }
+
+    private CompletionStage<ByteBuffer> handle(MqttRequest request) {
+        if (request instanceof MqttRequest.Open open) {
+            return leaders.onCoordinator(open.vhost(), coordinator -> coordinator.open(open))
+                    .thenApply(isAccepted -> RequestSender.encode(out -> out.putFlag(isAccepted)));
+        } else if (request instanceof MqttRequest.Close close) {
+            return leaders.onCoordinator(close.vhost(), coordinator -> coordinator.close(close))
+                    .thenApply(ignored -> ByteBuffer.allocate(0));
+        } else if (request instanceof MqttRequest.Evict evict) {
+            return sessions.evict(evict.owner()).thenApply(closure -> RequestSender.encode(closure::write));
+        } else if (request instanceof MqttRequest.Read read) {
+            return leaders.onQueue(MqttQueues.retained(read.vhost()), queue -> RetainedScanner.read(queue, read));
+        }
+        return barrier.flush().thenApply(ignored -> ByteBuffer.allocate(0));
+    }
+
+    @Override
+    public ClientSession open(Request request, SerialExecutor executor, Consumer<Eviction> onEvicted) {
+        return sessions.open(request, executor, onEvicted);
+    }
+
+    @Override
+    public CompletionStage<RetainedPage> list(
+            VhostName vhost, String bindingKey, @Nullable String after, int maxCount) {
+        return retained.read(
+                new MqttRequest.Read(vhost, bindingKey, after, maxCount, MAX_PREVIEW_BYTES, RetainedClient.PAGE_BYTES),
+                context.loops().next());
+    }
+
+    @Override
+    public CompletionStage<Void> delete(VhostName vhost, String routingKey) {
+        SerialExecutor executor = context.loops().next();
+        Message tombstone = new Message("", routingKey, MessageProperties.NONE, new byte[0], true);
+        // The read fails for a passive vhost, and tells a missing queue from stale definitions.
+        return list(vhost, routingKey, null, 1)
+                .thenComposeAsync(
+                        page -> page.entries().isEmpty() && page.next() == null
+                                ? CompletableFuture.completedFuture(true)
+                                : retained.write(vhost, "", tombstone, executor),
+                        executor)
+                .thenAccept(isStored -> {
+                    if (!isStored) {
+                        throw RetainedClient.unavailable(MqttQueues.retained(vhost));
+                    }
+                });
+    }
+}

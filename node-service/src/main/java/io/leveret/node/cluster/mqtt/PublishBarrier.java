@@ -1,0 +1,99 @@
+package io.leveret.node.cluster.mqtt;
+
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until the retained messages that any node has routed are stored. Otherwise a new subscriber could miss one that was routed before its binding, and stored after its read. A node that does not respond is skipped: it has not acknowledged those messages, and waiting for it would stop all subscriptions.
+ *
+ * <p>One round of requests is in flight at a time, and all later callers share the next. Thread-safe.
+ */
+final class PublishBarrier {
+    private final MqttContext context;
+    private final RequestSender sender;
+    private final SerialExecutor executor;
+
+    /** Guarded by this. */
+    private Generation generation = new Generation();
+
+    private CompletableFuture<?> earlierGenerations = CompletableFuture.completedFuture(null);
+    private @Nullable CompletableFuture<Void> nextRound;
+    private boolean isInRound;
+
+    /** The publishes between two flushes. Its count includes one for being the current generation. */
+    private static final class Generation implements Runnable {
+        final AtomicInteger pending = new AtomicInteger(1);
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        @Override
+        public void run() {
+            if (pending.decrementAndGet() == 0) {
+                done.complete(null);
+            }
+        }
+    }
+
+    PublishBarrier(MqttContext context, RequestSender sender) {
+        this.context = context;
+        this.sender = sender;
+        this.executor = context.loops().all().get(0);
+    }
+
+    /** Registers a local publish. Run the result once, when it is stored or refused. */
+    synchronized Runnable track() {
+        generation.pending.incrementAndGet();
+        return generation;
+    }
+
+    /** Waits for the local publishes. It visits each event loop first, since one may be between routing and tracking. */
+    CompletionStage<?> flush() {
+        return CompletableFuture.allOf(context.loops().all().stream()
+                        .map(loop -> CompletableFuture.runAsync(() -> {}, loop))
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(ignored -> seal());
+    }
+
+    private synchronized CompletableFuture<?> seal() {
+        generation.run();
+        earlierGenerations = CompletableFuture.allOf(earlierGenerations, generation.done);
+        generation = new Generation();
+        return earlierGenerations;
+    }
+
+    CompletionStage<Void> await() {
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        ignored -> {
+                            CompletableFuture<Void> round =
+                                    Objects.requireNonNullElseGet(nextRound, CompletableFuture::new);
+                            nextRound = round;
+                            startRound();
+                            return round;
+                        },
+                        executor);
+    }
+
+    private void startRound() {
+        CompletableFuture<Void> round = nextRound;
+        if (isInRound || round == null) {
+            return;
+        }
+        isInRound = true;
+        nextRound = null;
+        CompletableFuture.allOf(context.store().cluster().nodes().values().stream()
+                        .filter(ClusterNode::canHoldQueues)
+                        .map(node -> sender.send(node.name(), new MqttRequest.Flush(), executor)
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .thenRun(() -> {
+                    isInRound = false;
+                    round.complete(null);
+                    startRound();
+                });
+    }
+}

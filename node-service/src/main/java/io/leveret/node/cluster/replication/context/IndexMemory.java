@@ -1,0 +1,75 @@
+package io.leveret.node.cluster.replication.context;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.node.runtime.HeapBudget;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the memory for the key indexes of a node's compacted queues. Only leaders have an index, but mirrors are charged an estimate, so that a failover finds room. Thread-safe.
+ */
+public final class IndexMemory {
+    /** A tree node, a string, a message id, and the message's slot in the queue. */
+    private static final int TOPIC_OVERHEAD_BYTES = 144;
+    /** Also covers the timer of a pending will. */
+    private static final int CLIENT_OVERHEAD_BYTES = 352;
+
+    private static final int TYPICAL_KEY_BYTES = 48;
+    /** Lets clients connect after a restart with a heap that is too small for the definitions. */
+    private static final int GUARANTEED_BYTES = 1 << 20;
+
+    private final AtomicLong topicBytes = new AtomicLong();
+    private final AtomicLong clientBytes = new AtomicLong();
+
+    private volatile LongSupplier objectBytes = () -> 0;
+
+    /** @param bytes returns the usage of {@link HeapBudget#OBJECTS}, including the indexes */
+    public void shareHeapWith(LongSupplier bytes) {
+        objectBytes = bytes;
+    }
+
+    public long usedBytes() {
+        return topicBytes.get() + clientBytes.get();
+    }
+
+    /** Returns null unless the queue is compacted. */
+    public @Nullable Account newAccount(QueueName queue) {
+        return switch (QueueKind.of(queue)) {
+            case MQTT_RETAINED -> new Account(topicBytes, HeapBudget.RETAINED_TOPICS.bytes(), TOPIC_OVERHEAD_BYTES);
+            case MQTT_SESSIONS -> new Account(clientBytes, HeapBudget.CLIENT_IDS.bytes(), CLIENT_OVERHEAD_BYTES);
+            default -> null;
+        };
+    }
+
+    /** The share of one replica. Owned by the queue's executor. */
+    public final class Account {
+        private final AtomicLong usedBytes;
+        private final long maxBytes;
+        private final int overheadBytes;
+        private long bytes;
+
+        private Account(AtomicLong usedBytes, long maxBytes, int overheadBytes) {
+            this.usedBytes = usedBytes;
+            this.maxBytes = maxBytes;
+            this.overheadBytes = overheadBytes;
+        }
+
+        public void update(long keyCount, long keyBytes) {
+            long newBytes = keyCount * overheadBytes + keyBytes;
+            usedBytes.addAndGet(newBytes - bytes);
+            bytes = newBytes;
+        }
+
+        public void estimate(long keyCount) {
+            update(keyCount, keyCount * TYPICAL_KEY_BYTES);
+        }
+
+        public boolean isFull() {
+            long used = usedBytes.get();
+            return used >= maxBytes
+                    || (used >= GUARANTEED_BYTES && objectBytes.getAsLong() >= HeapBudget.OBJECTS.bytes());
+        }
+    }
+}

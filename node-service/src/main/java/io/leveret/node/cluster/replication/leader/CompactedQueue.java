@@ -1,0 +1,386 @@
+package io.leveret.node.cluster.replication.leader;
+
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.metadata.ConnectionEpochs;
+import io.leveret.node.cluster.replication.context.IndexMemory;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.core.LeaderCore;
+import io.leveret.node.cluster.replication.core.LeaderOutput;
+import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns a queue into a key-value store while this node leads it: a message supersedes the earlier ones with its routing key, and an empty body deletes the key. The removals are ordinary events, so mirrors and the journal know nothing of keys, and each leader builds its index by reading the queue. See docs/internals/mqtt.md.
+ *
+ * <p>Owned by the queue's executor, on which all stages complete. They fail with {@link QueueUnavailableException} once the queue is closed. {@link IndexMemory} limits its memory.
+ */
+public final class CompactedQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(CompactedQueue.class);
+
+    /** Limits the bodies that a new leader must read. */
+    private static final long MAX_BODY_BYTES = 1L << 30;
+
+    private static final int MAX_SCAN_MESSAGES = 1024;
+    private static final int MAX_SCAN_BYTES = 1 << 20;
+    private static final int KEYS_PER_SWEEP = 4096;
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long READ_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How long compaction waits for a backup's next page. */
+    private static final int SUSPENDED_SWEEPS = 60;
+
+    private record PendingWrite(MessageId lastEvent, CompletableFuture<Void> future) {}
+
+    private final ReplicaComponents replica;
+    private final LeaderCore core;
+    private final QueueLeader queue;
+    private final LeaderOutput output;
+    private final LiveMessages live;
+    private final IndexMemory.Account memory;
+    private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
+
+    private CompactionIndex index = new CompactionIndex();
+    private long supersededBytes;
+    private String sweepCursor = "";
+    private int suspendedSweeps;
+    /** The end of the log when superseded messages were last removed. */
+    private MessageId compactedAt = MessageId.ZERO;
+
+    private long refusedCount;
+    private boolean isLoading;
+    private boolean needsReload;
+    private boolean isClosed;
+
+    CompactedQueue(ReplicaComponents replica, LeaderCore core, QueueLeader queue, LeaderOutput output) {
+        this.replica = replica;
+        this.core = core;
+        this.queue = queue;
+        this.output = output;
+        this.live = replica.state().queue().live();
+        this.memory = Objects.requireNonNull(replica.context().indexMemory.newAccount(replica.name()));
+        load();
+        executor().schedule(this::sweep, SWEEP_INTERVAL_NANOS);
+    }
+
+    public SerialExecutor executor() {
+        return replica.executor();
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Whether the index is complete and the log is writable. The routing lease rules out an isolated former leader. */
+    public boolean isServing() {
+        return isWritable()
+                && core.placement().isOpened()
+                && replica.context().store.currentImage() != null;
+    }
+
+    private boolean isWritable() {
+        return !isClosed && !isLoading && !core.isRefusingPublishes();
+    }
+
+    /** @throws QueueUnavailableException unless the queue {@link #isServing} */
+    public void requireServing() {
+        if (!isServing()) {
+            throw RestoreHandler.leaderChanged();
+        }
+    }
+
+    // ---- reads
+
+    /** Returns the current value of a key, without reading it, or null if it has none. */
+    public @Nullable LiveMessage find(String key) {
+        MessageId id = index.get(key);
+        LiveMessage entry = id == null ? null : live.get(id);
+        return entry == null || entry.bodyBytes() == 0 || isExpired(entry) ? null : entry;
+    }
+
+    private boolean isExpired(LiveMessage entry) {
+        return entry.expiresAtMillis() <= replica.context().clock.currentTimeMillis();
+    }
+
+    /** Returns the lowest key that is not below the given one. It may have no value. */
+    public @Nullable String ceilingKey(String key) {
+        return index.ceilingKey(key);
+    }
+
+    /** Reads messages, in any order. Omits only those that have left the queue, and waits for corrupt ones to be repaired. */
+    public CompletionStage<List<MessageCopy>> read(List<LiveMessage> entries) {
+        CompletableFuture<List<MessageCopy>> result = new CompletableFuture<>();
+        read(entries, new HashMap<>(), result);
+        return result;
+    }
+
+    private void read(
+            List<LiveMessage> entries, Map<MessageId, MessageCopy> found, CompletableFuture<List<MessageCopy>> result) {
+        if (isClosed) {
+            result.completeExceptionally(RestoreHandler.leaderChanged());
+        } else if (entries.isEmpty()) {
+            result.complete(List.copyOf(found.values()));
+        } else {
+            replica.readWithReservation(entries)
+                    .thenAccept(copies -> executor().run(() -> {
+                        copies.forEach(copy -> found.put(copy.id(), copy));
+                        List<LiveMessage> missing = entries.stream()
+                                .filter(entry -> !found.containsKey(entry.id()) && live.contains(entry.id()))
+                                .toList();
+                        if (missing.isEmpty()) {
+                            read(missing, found, result);
+                        } else {
+                            executor().schedule(() -> read(missing, found, result), READ_RETRY_NANOS);
+                        }
+                    }));
+        }
+    }
+
+    /** Visits the messages that are in the queue now, including superseded ones, except those that leave meanwhile. */
+    public void scan(Consumer<MessageCopy> visitor, Runnable onDone) {
+        scan(MessageId.ZERO, core.state().end(), visitor, onDone);
+    }
+
+    private void scan(MessageId after, MessageId until, Consumer<MessageCopy> visitor, Runnable onDone) {
+        List<LiveMessage> batch = new ArrayList<>();
+        long bytes = 0;
+        LiveMessage next = live.next(after);
+        while (next != null
+                && next.id().compareTo(until) <= 0
+                && batch.size() < MAX_SCAN_MESSAGES
+                && bytes < MAX_SCAN_BYTES) {
+            batch.add(next);
+            bytes += next.bytes();
+            next = live.next(next.id());
+        }
+        if (batch.isEmpty()) {
+            onDone.run();
+            return;
+        }
+        read(batch)
+                .thenAccept(copies -> replica.executor().runIsolated(() -> {
+                    copies.forEach(visitor);
+                    scan(batch.get(batch.size() - 1).id(), until, visitor, onDone);
+                }));
+    }
+
+    // ---- writes by the leader's own node, which are never resent to another leader
+
+    /** Sets a key regardless of the limits, and completes when all in-sync replicas have the value on disk. */
+    public CompletionStage<Void> put(String key, byte[] value) {
+        requireServing();
+        queue.publish(new Message("", key, MessageProperties.NONE, value, true), null, 0, false);
+        return whenDurable();
+    }
+
+    public CompletionStage<Void> delete(String key) {
+        return put(key, new byte[0]);
+    }
+
+    /** Completes when all in-sync replicas have the current log on disk. */
+    public CompletionStage<Void> whenDurable() {
+        requireServing();
+        PendingWrite write = new PendingWrite(core.state().end(), new CompletableFuture<>());
+        pendingWrites.add(write);
+        replica.endOfBatchTask().schedule();
+        return write.future;
+    }
+
+    /** Starts to dead-letter the value of a key, which keeps it until all targets have confirmed. Idempotent. */
+    public void deadLetter(String key) {
+        requireServing();
+        LiveMessage entry = find(key);
+        if (entry != null) {
+            queue.deadLetter(entry.id());
+        }
+    }
+
+    /** Removes a dead letter if it is not in flight, and a target is unavailable. */
+    public void withdrawIfBlocked(String key) {
+        requireServing();
+        LiveMessage entry = find(key);
+        if (entry != null && queue.hasBlockedDeadLetters() && queue.take(entry.id())) {
+            output.settle(IdRangeSet.of(entry.id()), MessageOutcome.SUPERSEDED);
+        }
+    }
+
+    /** Checks a value against the limits, and logs a refusal. A key can always be deleted, or get a value of the same size. */
+    public boolean checkCapacity(String key, int bodyBytes) {
+        MessageId id = index.get(key);
+        LiveMessage previous = id == null ? null : live.get(id);
+        long growth = bodyBytes - (previous == null ? 0L : previous.bodyBytes());
+        boolean lacksMemory = id == null && memory.isFull() && (bodyBytes > 0 || !mayDropTombstones());
+        if (!lacksMemory && (growth <= 0 || live.bytes() - supersededBytes + growth <= MAX_BODY_BYTES)) {
+            return true;
+        }
+        if (Long.bitCount(++refusedCount) == 1) {
+            LOG.warn(
+                    "queue {} is full at {} entries, and has refused {}: {}. See docs/operating/mqtt.md",
+                    replica.name(),
+                    index.size(),
+                    refusedCount,
+                    lacksMemory ? "its index needs a larger heap" : "the payloads are limited to 1 GiB");
+        }
+        return false;
+    }
+
+    // ---- publishes
+
+    /** Whether a publish must be retried, because its fencing or its limits cannot be checked yet. */
+    boolean mustDefer(Message message) {
+        return replica.context().store.currentImage() == null
+                || (isLoading && (memory.isFull() || live.bytes() + message.body().length > MAX_BODY_BYTES));
+    }
+
+    /**
+     * Appends a publish, or returns null if it is refused. A client's publish has its connection epoch in place of the exchange, so that a node which wakes from a freeze cannot overwrite what the client has sent through another.
+     */
+    @Nullable
+    MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
+        boolean isWill = publishId != null && publishId.isDeadLetter();
+        if (!isWill
+                && ConnectionEpochs.isEpoch(message.exchange())
+                && !ConnectionEpochs.isActive(replica.context().store.cluster(), message.exchange())) {
+            return null;
+        }
+        boolean fits = checkCapacity(message.routingKey(), message.body().length);
+        if (!fits && !isWill) {
+            queue.ledger().onDeclined(MessageOutcome.REFUSED, message);
+            return null;
+        }
+        MessageId id = queue.publish(message, publishId, floor, isResent);
+        if (!fits && id != null) {
+            // A refused will would be retried forever, and block the wills behind it.
+            suspendedSweeps = 0;
+            compact();
+            remove(message.routingKey(), id, MessageOutcome.MAXLEN);
+        }
+        return id;
+    }
+
+    /** Called for each message that enters the log. */
+    void onAdded(MessageId id, Message message) {
+        MessageId obsolete = index.add(message.routingKey(), id, message.body().length == 0);
+        LiveMessage entry = obsolete == null ? null : live.get(obsolete);
+        supersededBytes += entry == null ? 0 : entry.bodyBytes();
+        updateMemory();
+    }
+
+    private void updateMemory() {
+        memory.update(isLoading ? live.count() : index.size(), index.keyBytes());
+    }
+
+    /** Indexes all messages. Called again when older ones are merged from another replica. */
+    void load() {
+        needsReload = isLoading;
+        if (!isLoading) {
+            isLoading = true;
+            updateMemory();
+            scan(copy -> onAdded(copy.id(), copy.message()), () -> {
+                isLoading = false;
+                if (needsReload) {
+                    load();
+                }
+                replica.endOfBatchTask().schedule();
+            });
+        }
+    }
+
+    // ---- compaction
+
+    /**
+     * Keeps superseded messages for a while, because a backup would miss a key whose value moves past the end of its snapshot. Returns false if that may have happened already.
+     */
+    public boolean suspendCompaction(MessageId snapshotEnd) {
+        suspendedSweeps = SUSPENDED_SWEEPS;
+        return compactedAt.compareTo(snapshotEnd) <= 0;
+    }
+
+    /** Removes the superseded messages. Their successors are earlier in the log, so no replica has only the removal. */
+    void compact() {
+        if (!isWritable()) {
+            return;
+        }
+        if (live.count() == 0 && index.size() > 0) {
+            index = new CompactionIndex(); // after a purge, sweeps would take too long to free the memory
+        } else if (mayDropTombstones()) {
+            index.dropTombstones();
+        }
+        if (suspendedSweeps == 0) {
+            IdRangeSet superseded = index.pollSuperseded();
+            supersededBytes = 0;
+            if (!superseded.isEmpty()) {
+                compactedAt = core.state().end();
+                output.settle(superseded, MessageOutcome.SUPERSEDED);
+            }
+        }
+        updateMemory();
+    }
+
+    private boolean mayDropTombstones() {
+        return !isLoading && !core.placement().hasAbandoned();
+    }
+
+    /** Removes expired values, which the queue itself does only at its head, and the keys of messages that have left. */
+    private void sweep() {
+        if (isClosed) {
+            return;
+        }
+        suspendedSweeps = Math.max(0, suspendedSweeps - 1);
+        compact();
+        for (int i = 0; i < KEYS_PER_SWEEP && isWritable() && suspendedSweeps == 0; i++) {
+            String key = index.ceilingKey(sweepCursor);
+            sweepCursor = key == null ? "" : key + Character.MIN_VALUE;
+            if (key == null) {
+                break;
+            }
+            LiveMessage entry = live.get(Objects.requireNonNull(index.get(key)));
+            if (entry == null) {
+                index.remove(key);
+            } else if (isExpired(entry)) {
+                remove(key, entry.id(), MessageOutcome.EXPIRED);
+            }
+        }
+        executor().schedule(this::sweep, SWEEP_INTERVAL_NANOS);
+    }
+
+    private void remove(String key, MessageId id, MessageOutcome outcome) {
+        index.remove(key);
+        output.settle(IdRangeSet.of(id), outcome);
+    }
+
+    /** Completes the writes that have become durable. */
+    void endOfBatch() {
+        while (!pendingWrites.isEmpty() && pendingWrites.element().lastEvent.compareTo(core.durable()) <= 0) {
+            CompletableFuture<Void> future = pendingWrites.remove().future;
+            executor().execute(() -> future.complete(null));
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        memory.update(0, 0);
+        pendingWrites.forEach(
+                write -> executor().execute(() -> write.future.completeExceptionally(RestoreHandler.leaderChanged())));
+        pendingWrites.clear();
+    }
+}

@@ -1,0 +1,30 @@
+package io.leveret.node.broker.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class SessionRecordTest {
+    private static final byte[] VERSION_1 =
+            HexFormat.ofDelimiter(" ").parseHex("01 01 65 07 02 ac 02 01 01 78 01 6b 02 00 00 01 2a 01 00 05");
+
+    @Test
+    void keepsTheStoredFormat() {
+        Will will = new Will(new Message("x", "k", MessageProperties.NONE, new byte[] {42}, true), false, 5);
+        SessionRecord record =
+                new SessionRecord(new SessionRecord.Owner("e", 7), SessionRecord.State.ORPHANED, 300, will);
+
+        assertThat(record.encode()).isEqualTo(VERSION_1);
+        assertThat(SessionRecord.decode(VERSION_1)).usingRecursiveComparison().isEqualTo(record);
+    }
+
+    @Test
+    void refusesALaterVersion() {
+        assertThatThrownBy(() -> SessionRecord.decode(new byte[] {2})).isInstanceOf(CodecException.class);
+    }
+}
