@@ -126,7 +126,8 @@ extraConfiguration: ""
 extraConfigurationExistingSecret: ""
 # The text of advanced.config.
 advancedConfiguration: ""
-# rabbitmq_stomp and rabbitmq_web_stomp open their ports. Other plugins are built in, or the log of a node names them as missing.
+# rabbitmq_stomp, rabbitmq_web_stomp, rabbitmq_mqtt and rabbitmq_web_mqtt open their ports.
+# Other plugins are built in, or the log of a node names them as missing.
 plugins: ""
 extraPlugins: ""
 
@@ -207,10 +208,14 @@ containerPorts:
   stompTls: 61614
   webStomp: 15674
   webStompTls: 15673
+  mqtt: 1883
+  mqttTls: 8883
+  webMqtt: 15675
+  webMqttTls: 15676
 
 service:
   type: ClusterIP
-  # Whether the service has AMQP and STOMP without TLS, and the admin.
+  # Whether the service has AMQP, STOMP and MQTT without TLS, and the admin.
   portEnabled: true
   managerPortEnabled: true
   ports:
@@ -221,6 +226,10 @@ service:
     stompTls: 61614
     webStomp: 15674
     webStompTls: 15673
+    mqtt: 1883
+    mqttTls: 8883
+    webMqtt: 15675
+    webMqttTls: 15676
   nodePorts:
     amqp: ""
     amqpTls: ""
@@ -229,6 +238,10 @@ service:
     stompTls: ""
     webStomp: ""
     webStompTls: ""
+    mqtt: ""
+    mqttTls: ""
+    webMqtt: ""
+    webMqttTls: ""
   clusterIP: ""
   loadBalancerIP: ""
   loadBalancerClass: ""

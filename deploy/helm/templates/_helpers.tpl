@@ -108,7 +108,7 @@ amqpTls: amqp-tls
 metrics: metrics
 {{- end }}
 {{- /* The values of an earlier release lack these ports. */}}
-{{- $usual := dict "stomp" 61613 "stompTls" 61614 "webStomp" 15674 "webStompTls" 15673 }}
+{{- $usual := dict "stomp" 61613 "stompTls" 61614 "webStomp" 15674 "webStompTls" 15673 "mqtt" 1883 "mqttTls" 8883 "webMqtt" 15675 "webMqttTls" 15676 }}
 {{- $_ := merge .Values.containerPorts $usual }}
 {{- $_ = merge .Values.service.ports $usual }}
 {{- $plugins := regexSplit "[,;\\s]+" (print .Values.plugins " " .Values.extraPlugins) -1 }}
@@ -124,12 +124,25 @@ webStomp: web-stomp
 webStompTls: web-stomp-tls
 {{- end }}
 {{- end }}
+{{- if or (has "rabbitmq_mqtt" $plugins) (has "rabbitmq_web_mqtt" $plugins) }}
+mqtt: mqtt
+{{- if .Values.auth.tls.enabled }}
+mqttTls: mqtt-tls
+{{- end }}
+{{- end }}
+{{- if has "rabbitmq_web_mqtt" $plugins }}
+webMqtt: web-mqtt
+{{- if .Values.auth.tls.enabled }}
+webMqttTls: web-mqtt-tls
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Those of the ports that the service has. Metrics need no password, and a balancer would mix those of several nodes. */}}
 {{- define "leveret.servicePorts" -}}
 {{- $isOffered := dict "amqp" .Values.service.portEnabled "amqpTls" true "manager" .Values.service.managerPortEnabled }}
 {{- $isOffered = merge $isOffered (dict "stomp" .Values.service.portEnabled "stompTls" true "webStomp" .Values.service.portEnabled "webStompTls" true) }}
+{{- $isOffered = merge $isOffered (dict "mqtt" .Values.service.portEnabled "mqttTls" true "webMqtt" .Values.service.portEnabled "webMqttTls" true) }}
 {{- range $key, $port := include "leveret.ports" . | fromYaml }}
 {{- if get $isOffered $key }}
 {{ $key }}: {{ $port }}

@@ -46,6 +46,23 @@ stringData:
     web_stomp.ssl.verify = {{ .Values.auth.tls.sslOptionsVerify }}
     web_stomp.ssl.fail_if_no_peer_cert = {{ .Values.auth.tls.failIfNoPeerCert }}
     {{- end }}
+    {{- if $ports.mqtt }}
+    mqtt.listeners.tcp.1 = {{ .Values.containerPorts.mqtt }}
+    {{- end }}
+    {{- if $ports.mqttTls }}
+    mqtt.listeners.ssl.1 = {{ .Values.containerPorts.mqttTls }}
+    {{- end }}
+    {{- if $ports.webMqtt }}
+    web_mqtt.tcp.port = {{ .Values.containerPorts.webMqtt }}
+    {{- end }}
+    {{- if $ports.webMqttTls }}
+    web_mqtt.ssl.port = {{ .Values.containerPorts.webMqttTls }}
+    web_mqtt.ssl.certfile = /etc/leveret-tls/tls.crt
+    web_mqtt.ssl.keyfile = /etc/leveret-tls/tls.key
+    web_mqtt.ssl.cacertfile = /etc/leveret-tls/{{ .Values.auth.tls.existingSecretFullChain | ternary "tls.crt" "ca.crt" }}
+    web_mqtt.ssl.verify = {{ .Values.auth.tls.sslOptionsVerify }}
+    web_mqtt.ssl.fail_if_no_peer_cert = {{ .Values.auth.tls.failIfNoPeerCert }}
+    {{- end }}
     {{- if .Values.loadDefinition.enabled }}
     load_definitions = {{ .Values.loadDefinition.file }}
     {{- end }}

@@ -69,6 +69,16 @@ public final class LeveretCluster
         return this;
     }
 
+    /** Enables MQTT on {@link #mqttPorts}. */
+    public LeveretCluster withMqtt() {
+        return withSetting("LEVERET_MQTT", "true");
+    }
+
+    /** The MQTT ports of the nodes on 127.0.0.1, in the order of {@link #ports}. They are open only {@link #withMqtt}. */
+    public List<Integer> mqttPorts() {
+        return run(RunningCluster::mqttPorts);
+    }
+
     /** The AMQP ports of the nodes on 127.0.0.1. */
     public List<Integer> ports() {
         return run(RunningCluster::ports);

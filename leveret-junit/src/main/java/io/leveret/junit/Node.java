@@ -20,6 +20,7 @@ final class Node {
 
     final String name;
     final int amqpPort = FreePorts.next();
+    final int mqttPort = FreePorts.next();
     final int controlPort = FreePorts.next();
 
     /** The node's entry in {@code LEVERET_INITIAL_MEMBERS}. */
@@ -42,6 +43,7 @@ final class Node {
         settings.put("LEVERET_NODE_NAME", name);
         settings.put("LEVERET_DATA", dataDir.toString());
         settings.put("LEVERET_AMQP_PORT", Integer.toString(amqpPort));
+        settings.put("LEVERET_MQTT_PORT", Integer.toString(mqttPort));
         process = programs.startNode(settings, logFile);
     }
 

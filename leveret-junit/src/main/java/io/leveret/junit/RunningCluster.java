@@ -43,6 +43,10 @@ final class RunningCluster {
         return nodes.stream().map(node -> node.amqpPort).toList();
     }
 
+    List<Integer> mqttPorts() {
+        return nodes.stream().map(node -> node.mqttPort).toList();
+    }
+
     /** Starts the nodes that are not running, and waits until all nodes accept clients. */
     void startAll() throws IOException {
         for (Node node : nodes) {

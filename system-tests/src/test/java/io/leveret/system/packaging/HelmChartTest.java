@@ -39,6 +39,28 @@ class HelmChartTest {
     }
 
     @Test
+    void mqttPluginsOpenTheirPortsButRefuseAnonymousClients() throws IOException {
+        HelmRelease release = HelmRelease.of(
+                "",
+                "extraPlugins=rabbitmq_web_mqtt",
+                "auth.tls.enabled=true",
+                "auth.tls.existingSecret=tls",
+                "containerPorts.mqtt=2883");
+
+        assertThat(release.notes()).doesNotContain("These values");
+        assertThat(release.settings("shop-leveret-0", directory).environment())
+                .containsEntry("LEVERET_MQTT", "true")
+                .containsEntry("LEVERET_MQTT_ALLOW_ANONYMOUS", "false")
+                .containsEntry("LEVERET_MQTT_PORT", "2883")
+                .containsEntry("LEVERET_MQTT_TLS_PORT", "8883")
+                .containsEntry("LEVERET_WEB_MQTT_TLS_PORT", "15676");
+        assertThat(release.find("Service", "shop-leveret").at("/spec/ports").findValuesAsString("port"))
+                .contains("1883", "8883", "15675", "15676");
+        assertThat(release.spec("NetworkPolicy").at("/ingress/2").findValuesAsString("port"))
+                .contains("2883", "8883", "15675", "15676");
+    }
+
+    @Test
     void thePluginsForStompOpenTheirPortsEverywhere() throws IOException {
         HelmRelease release = HelmRelease.of(
                 "",
