@@ -45,6 +45,7 @@ class ArchitectureTest {
                             "amqp.client",
                             "amqp.server",
                             "clients",
+                            "clients.websocket",
                             "stomp",
                             "cluster.peer",
                             "control.http")),

@@ -5,11 +5,11 @@ import io.leveret.model.Networks;
 import io.leveret.model.Plugins;
 import io.leveret.model.ShortString;
 import io.leveret.model.Values;
+import io.leveret.node.clients.Passcode;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
-import io.leveret.node.stomp.Framing;
-import io.leveret.node.stomp.StompConfig;
-import io.leveret.node.stomp.WebSocketConfig;
+import io.leveret.node.clients.websocket.Framing;
+import io.leveret.node.clients.websocket.WebSocketConfig;
 import io.leveret.node.tls.TlsFileWatcher;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Settings for STOMP and Web STOMP. {@code plugins} holds the RabbitMQ plugin names of the enabled protocols. */
 public record StompSettings(
         List<String> plugins,
-        StompConfig.@Nullable Passcode defaultLogin,
+        @Nullable Passcode defaultLogin,
         String defaultVhost,
         String topicExchange,
         boolean requeuesByDefault,
@@ -92,9 +92,7 @@ public record StompSettings(
         }
         return new StompSettings(
                 Plugins.optionalIn(env.environment()),
-                user.equals(NONE)
-                        ? null
-                        : new StompConfig.Passcode(user, env.string("LEVERET_STOMP_DEFAULT_PASS", "guest")),
+                user.equals(NONE) ? null : new Passcode(user, env.string("LEVERET_STOMP_DEFAULT_PASS", "guest")),
                 env.string("LEVERET_STOMP_DEFAULT_VHOST", "/"),
                 exchange,
                 env.optional("LEVERET_STOMP_NACK_REQUEUE") == null || env.flag("LEVERET_STOMP_NACK_REQUEUE"),

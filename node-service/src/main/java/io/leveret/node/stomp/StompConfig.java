@@ -1,5 +1,6 @@
 package io.leveret.node.stomp;
 
+import io.leveret.node.clients.Passcode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +19,4 @@ public record StompConfig(
         String topicExchange,
         boolean requeuesByDefault,
         Duration loginTimeout,
-        long settleTimeoutMillis) {
-
-    /** The {@code login} and {@code passcode} headers. The passcode is never printed. */
-    public record Passcode(String login, String passcode) {
-
-        @Override
-        public String toString() {
-            return "Passcode[" + login + "]";
-        }
-    }
-}
+        long settleTimeoutMillis) {}

@@ -12,6 +12,8 @@ import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.Passcode;
+import io.leveret.node.clients.websocket.WebSocketHandler;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
@@ -172,11 +174,16 @@ final class StompConnection extends ClientConnection
         }
     }
 
+    @Override
+    public void onMalformedWebSocketFrame(String reason) {
+        onMalformedFrame(StompException.fatal("Malformed WebSocket frame", reason));
+    }
+
     private void logIn(Frame frame) {
         state = State.LOGGING_IN;
         setProtocolNames(Transport.names(transport.name(), params.version()));
         Map<String, String> headers = transport.ignoresLogin() ? Map.of() : frame.headers();
-        StompConfig.Passcode defaults = transport.defaultLogin();
+        Passcode defaults = transport.defaultLogin();
         String user = headers.getOrDefault("login", defaults == null ? null : defaults.login());
         String passcode = headers.getOrDefault("passcode", defaults == null ? null : defaults.passcode());
         String vhost = frame.headers().getOrDefault("host", config.defaultVhost());

@@ -1,6 +1,8 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.Passcode;
+import io.leveret.node.clients.websocket.Framing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,7 @@ record Transport(
         boolean isImplicitConnect,
         String certificateUser,
         boolean ignoresLogin,
-        StompConfig.@Nullable Passcode defaultLogin) {
+        @Nullable Passcode defaultLogin) {
 
     /** @param version empty before CONNECT */
     static ClientProtocol.DisplayNames names(String name, String version) {

@@ -5,7 +5,10 @@ import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.Passcode;
 import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.clients.websocket.WebSocketConfig;
+import io.leveret.node.clients.websocket.WebSocketHandler;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -23,6 +26,12 @@ public record WebStompProtocol(
         implements ClientProtocol {
 
     private static final String NAME = "Web STOMP";
+    private static final WebSocketHandler.Service SERVICE = new WebSocketHandler.Service(
+            NAME,
+            "web_stomp.allow_origins",
+            List.of("v12.stomp", "v11.stomp", "v10.stomp"),
+            false,
+            " There is no SockJS.");
 
     @Override
     public DisplayNames names() {
@@ -36,18 +45,18 @@ public record WebStompProtocol(
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        new WebSocketHandler(webSocketConfig, config.loginTimeout()).addTo(pipeline);
+        new WebSocketHandler(SERVICE, webSocketConfig, config.loginTimeout()).addTo(pipeline);
     }
 
     @Override
     public ClientConnection open(Channel socket, SerialExecutor executor, ClientServer server) {
         WebSocketHandler handler = socket.pipeline().get(WebSocketHandler.class);
-        StompConfig.Passcode basicLogin = handler.basicLogin();
+        Passcode basicLogin = handler.basicLogin();
         Transport transport = new Transport(
                 NAME,
                 webSocketConfig.framing(),
                 webSocketConfig.maxBodyBytes(),
-                WebSocketConfig.LIMIT_NAME,
+                "web_stomp.ws_opts.max_frame_size",
                 false,
                 "",
                 webSocketConfig.usesHttpAuth(),

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.settings.RabbitMqSettings;
-import io.leveret.node.stomp.Framing;
-import io.leveret.node.stomp.StompConfig;
-import io.leveret.node.stomp.WebSocketConfig;
+import io.leveret.node.clients.Passcode;
+import io.leveret.node.clients.websocket.Framing;
+import io.leveret.node.clients.websocket.WebSocketConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ class StompSettingsTest {
         assertThat(read("rabbitmq_stomp", terms.formatted("{login, \"a\"}, {passcode, \"b\"}"), "")
                         .stomp()
                         .defaultLogin())
-                .isEqualTo(new StompConfig.Passcode("a", "b"));
+                .isEqualTo(new Passcode("a", "b"));
         assertThat(read("rabbitmq_stomp", terms.formatted(""), "").stomp().defaultLogin())
                 .isNull();
     }

@@ -7,6 +7,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.amqp.server.MemoryBroker;
 import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.Passcode;
 import io.leveret.testing.FreePorts;
 import io.leveret.testing.StompClient;
 import java.io.IOException;
@@ -34,7 +35,7 @@ abstract class StompFixture {
     static StompConfig config(long loginMillis, long settleMillis) {
         return new StompConfig(
                 "Leveret/1",
-                new StompConfig.Passcode("guest", "guest"),
+                new Passcode("guest", "guest"),
                 "/",
                 "amq.topic",
                 true,

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.amqp.server.SelfSignedTls;
 import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.websocket.Framing;
+import io.leveret.node.clients.websocket.WebSocketConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

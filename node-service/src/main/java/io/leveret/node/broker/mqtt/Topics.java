@@ -1,9 +1,10 @@
 package io.leveret.node.broker.mqtt;
 
 import io.leveret.model.LosslessUtf8;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import io.leveret.model.ShortString;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /** Validates MQTT topics and filters, and maps them to the keys of a topic exchange. As in RabbitMQ, a dot also separates levels, and an asterisk is also a wildcard. Deterministic. */
 public final class Topics {
     private static final Pattern SPARKPLUG_TOPIC = Pattern.compile("^(sp[AB]v\\d+)\\.(\\d+/)");
@@ -34,7 +35,9 @@ public final class Topics {
 
     /** Returns an error message if the topic is invalid, or null. */
     public static @Nullable String validateTopic(String topic) {
-        return topic.indexOf('+') >= 0 || topic.indexOf('#') >= 0 ? "a topic must not contain + or #" : validateText(topic);
+        return topic.indexOf('+') >= 0 || topic.indexOf('#') >= 0
+                ? "a topic must not contain + or #"
+                : validateText(topic);
     }
 
     /** Returns an error message if the filter is invalid, or null. */
@@ -55,6 +58,8 @@ public final class Topics {
         if (text.isEmpty() || !ShortString.fits(text)) {
             return "a topic or filter must have 1 to " + ShortString.BYTES_MAX + " bytes";
         }
-        return text.indexOf(0) >= 0 || LosslessUtf8.isBinary(text) ? "a topic or filter must be UTF-8 without NUL" : null;
+        return text.indexOf(0) >= 0 || LosslessUtf8.isBinary(text)
+                ? "a topic or filter must be UTF-8 without NUL"
+                : null;
     }
 }

@@ -1,8 +1,10 @@
 package io.leveret.node.broker.mqtt;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class TopicsTest {
     @Test
     void mapsLevelsAndWildcards() {
@@ -21,8 +23,10 @@ class TopicsTest {
 
     @Test
     void validatesTopicsAndFilters() {
-        assertThat(List.of("#", "+", "/", "a/+/#", "+/+", "x".repeat(255))).allMatch(filter -> Topics.validateFilter(filter) == null);
-        assertThat(List.of("", "a/#/b", "a#", "a+", "+a", "#/", "a\0", "é".repeat(128))).noneMatch(filter -> Topics.validateFilter(filter) == null);
+        assertThat(List.of("#", "+", "/", "a/+/#", "+/+", "x".repeat(255)))
+                .allMatch(filter -> Topics.validateFilter(filter) == null);
+        assertThat(List.of("", "a/#/b", "a#", "a+", "+a", "#/", "a\0", "é".repeat(128)))
+                .noneMatch(filter -> Topics.validateFilter(filter) == null);
         assertThat(List.of("", "z/#", "+", "x".repeat(256))).noneMatch(topic -> Topics.validateTopic(topic) == null);
         assertThat(Topics.validateTopic("$SYS/a b")).isNull();
     }

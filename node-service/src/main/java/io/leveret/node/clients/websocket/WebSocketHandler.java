@@ -1,7 +1,8 @@
-package io.leveret.node.stomp;
+package io.leveret.node.clients.websocket;
 
 import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.Passcode;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -42,41 +43,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Performs the WebSocket handshake, then forwards the payloads as a byte stream. Used on the socket's event loop. */
-final class WebSocketHandler extends ChannelInboundHandlerAdapter {
+public final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketHandler.class);
 
     /** Large enough for Basic authentication with a token as the password. */
     private static final int MAX_HTTP_HEADER_BYTES = 64 << 10;
 
-    /** The supported WebSocket subprotocols, in order of preference. */
-    private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
-
     private static final String BASIC_PREFIX = "Basic ";
     private static final String WEBSOCKET_VERSION = "13";
 
+    private final Service service;
     private final WebSocketConfig config;
     private final Duration timeout;
     private @Nullable Future<?> timer;
-    private StompConfig.@Nullable Passcode basicLogin;
+    private @Nullable Passcode basicLogin;
     private @Nullable Client client;
     private boolean hasResponded;
 
     /** Pongs are flushed together, so that a flood of pings costs one system call per read. */
     private boolean hasUnflushedPongs;
 
-    /** The STOMP connection that runs over the WebSocket. */
-    interface Client {
-
-        void onMalformedFrame(StompException error);
+    /** The connection that runs over the WebSocket. */
+    public interface Client {
+        void onMalformedWebSocketFrame(String reason);
     }
 
-    WebSocketHandler(WebSocketConfig config, Duration timeout) {
+    /**
+     * The protocol that the WebSocket carries.
+     *
+     * @param originsSetting the name of the setting with the allowed origins, for the log
+     * @param subprotocols in order of preference
+     * @param notFoundHint appended to the response for any other path
+     */
+    public record Service(
+            String name,
+            String originsSetting,
+            List<String> subprotocols,
+            boolean requiresSubprotocol,
+            String notFoundHint) {}
+
+    public WebSocketHandler(Service service, WebSocketConfig config, Duration timeout) {
+        this.service = service;
         this.config = config;
         this.timeout = timeout;
     }
 
-    void addTo(ChannelPipeline pipeline) {
+    public void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HTTP_HEADER_BYTES)),
                 new HttpObjectAggregator(0, true) {
@@ -93,11 +106,11 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** The credentials from the request's Basic authentication, or null if absent or disabled. */
-    StompConfig.@Nullable Passcode basicLogin() {
+    public @Nullable Passcode basicLogin() {
         return basicLogin;
     }
 
-    void attach(Client connection) {
+    public void attach(Client connection) {
         client = connection;
     }
 
@@ -162,14 +175,18 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         if (request.decoderResult().isFailure()) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.");
         } else if (!config.matchesPath(new QueryStringDecoder(request.uri()).rawPath())) {
-            refuse(ctx, HttpResponseStatus.NOT_FOUND, "Web STOMP is at " + config.path() + ". There is no SockJS.");
+            refuse(
+                    ctx,
+                    HttpResponseStatus.NOT_FOUND,
+                    service.name() + " is at " + config.path() + "." + service.notFoundHint());
         } else if (!WEBSOCKET_VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
-            refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "Web STOMP needs a WebSocket of version 13.");
+            refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, service.name() + " needs a WebSocket of version 13.");
         } else if (origin != null && !isAllowed(origin)) {
             LOG.warn(
-                    "WebSocket from {} refused: its origin {} is not in web_stomp.allow_origins",
+                    "WebSocket from {} refused: its origin {} is not in {}",
                     Endpoints.clientAddress(ctx.channel()),
-                    ClientLogin.sanitizeForLog(origin));
+                    ClientLogin.sanitizeForLog(origin),
+                    service.originsSetting());
             refuse(ctx, HttpResponseStatus.FORBIDDEN, "Pages of this origin may not connect.");
         } else if (authorization != null && basicLogin == null) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "The Authorization header must be of the Basic scheme.");
@@ -182,7 +199,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         return config.origins().isEmpty() || config.origins().contains(origin.toLowerCase(Locale.ROOT));
     }
 
-    private static StompConfig.@Nullable Passcode parseBasic(String authorization) {
+    private static @Nullable Passcode parseBasic(String authorization) {
         if (!authorization.regionMatches(true, 0, BASIC_PREFIX, 0, BASIC_PREFIX.length())) {
             return null;
         }
@@ -190,7 +207,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             byte[] bytes = Base64.getDecoder()
                     .decode(authorization.substring(BASIC_PREFIX.length()).strip());
             String[] parts = new String(bytes, StandardCharsets.UTF_8).split(":", 2);
-            return parts.length == 2 ? new StompConfig.Passcode(parts[0], parts[1]) : null;
+            return parts.length == 2 ? new Passcode(parts[0], parts[1]) : null;
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -201,13 +218,22 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
                 .flatMap(header -> Stream.of(header.split(",", -1)))
                 .map(String::strip)
                 .toList();
-        String subprotocol =
-                SUBPROTOCOLS.stream().filter(offered::contains).findFirst().orElse(null);
+        String subprotocol = service.subprotocols().stream()
+                .filter(offered::contains)
+                .findFirst()
+                .orElse(null);
         if (subprotocol != null) {
             request.headers()
                     .set(
                             HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL,
                             subprotocol); // otherwise Netty picks the client's first choice
+        } else if (service.requiresSubprotocol()) {
+            refuse(
+                    ctx,
+                    HttpResponseStatus.BAD_REQUEST,
+                    service.name() + " needs the subprotocol "
+                            + service.subprotocols().get(0) + ".");
+            return;
         }
         WebSocketServerHandshaker13 handshaker =
                 new WebSocketServerHandshaker13(
@@ -245,8 +271,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         if (client == null) {
             ctx.close();
         } else if (cause instanceof CorruptedWebSocketFrameException corrupt) {
-            client.onMalformedFrame(
-                    StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
+            client.onMalformedWebSocketFrame(String.valueOf(corrupt.getMessage()));
         } else {
             ctx.fireExceptionCaught(cause);
         }

@@ -1,4 +1,4 @@
-package io.leveret.node.stomp;
+package io.leveret.node.clients.websocket;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.leveret.node.stomp;
+package io.leveret.node.clients.websocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,4 +1,4 @@
-package io.leveret.node.stomp;
+package io.leveret.node.clients.websocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -6,7 +6,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The transport framing of outgoing STOMP frames. Over WebSocket, each frame is one message, whose header (RFC 6455,
+ * The transport framing of outgoing frames. Over WebSocket, each frame is one message, whose header (RFC 6455,
  * 5.2) goes directly into the send buffer: a batch needs one write, and a large body no extra copy. Deterministic.
  */
 public enum Framing {
