@@ -189,6 +189,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         if (!flags.isEnabled(Feature.DIAGNOSIS_SILENCES)) {
             additions.removeIf(DefinitionChange.PutSilence.class::isInstance);
         }
+        if (!flags.isEnabled(Feature.MQTT)) {
+            additions.removeIf(VhostDefinitions::isCompactedQueue);
+        }
         if (!flags.isEnabled(Feature.QUEUE_PAUSE)) {
             additions.removeIf(DefinitionChange.PauseQueue.class::isInstance);
         }

@@ -74,6 +74,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Wraps a silence, which release 1.2.0 cannot decode. */
     private static final String SILENCE_WRAPPER = "with-silence";
 
+    /** Wraps a compacted queue, which release 1.2.0 would treat as an ordinary one. */
+    private static final String COMPACTED_WRAPPER = "with-compacted";
+
     /** The changes that create and remove one definition. {@code remove} is null if it can only be replaced. */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
@@ -95,6 +98,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 changes.add(wrap(INHERIT_WRAPPER, put));
             } else if (entry.put instanceof DefinitionChange.PutSilence) {
                 changes.add(wrap(SILENCE_WRAPPER, entry.put));
+            } else if (isCompactedQueue(entry.put)) {
+                changes.add(wrap(COMPACTED_WRAPPER, entry.put));
             } else {
                 changes.add(entry.put instanceof PauseQueue ? wrap(PAUSE_WRAPPER, entry.put) : entry.put);
             }
@@ -104,6 +109,10 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return DefinitionsSnapshot.of(out.toByteArray());
     }
 
+    static boolean isCompactedQueue(DefinitionChange change) {
+        return change instanceof DeclareQueue declare && declare.queue().kind().isCompacted();
+    }
+
     private static DefinitionChange wrap(String name, DefinitionChange change) {
         return new PutGlobalParameter(
                 name, Base64.getEncoder().encodeToString(encode(change).array()));
@@ -111,7 +120,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
 
     private static DefinitionChange unwrap(DefinitionChange change) {
         return change instanceof PutGlobalParameter global
-                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER, SILENCE_WRAPPER)
+                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER, SILENCE_WRAPPER, COMPACTED_WRAPPER)
                                 .contains(global.name())
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;

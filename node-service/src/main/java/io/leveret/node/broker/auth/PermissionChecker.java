@@ -3,12 +3,14 @@ package io.leveret.node.broker.auth;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.VhostReplicationState;
@@ -236,6 +238,14 @@ public final class PermissionChecker {
     /** Checks that the user may consume from, get from or purge the queue. */
     public void checkReadQueue(QueueName queue) {
         checkBrowseQueue(queue);
+        if (QueueKind.of(queue) == QueueKind.MQTT_SESSIONS) {
+            // Refused to operators too, because a client id without its record could get a second owner.
+            throw new AccessRefusedException(
+                    "internal queue " + queue,
+                    new UserName(Definitions.INTERNAL_AUTHOR),
+                    "its records leave when their MQTT connections are closed",
+                    null);
+        }
         refuseIfPassive(queue.vhost());
     }
 

@@ -67,6 +67,10 @@ final class DeadLetterBacklog {
         return null;
     }
 
+    boolean isBlocked(MessageId id) {
+        return groups.values().stream().anyMatch(group -> group.isBlocked(id));
+    }
+
     private void refresh() {
         needsRefresh = false;
         groups.values().stream().filter(ParkedGroup::hasWork).forEach(runnable::add);

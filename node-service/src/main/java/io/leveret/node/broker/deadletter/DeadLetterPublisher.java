@@ -123,6 +123,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         return loader.inFlight();
     }
 
+    @Override
+    public boolean isBlocked(MessageId id) {
+        return backlog.isBlocked(id);
+    }
+
     private void submit(Loaded letter) {
         unrouted.add(letter);
         if (unrouted.size() == 1) {

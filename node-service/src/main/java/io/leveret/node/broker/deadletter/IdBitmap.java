@@ -25,6 +25,11 @@ final class IdBitmap {
         return blocks.isEmpty();
     }
 
+    boolean contains(MessageId id) {
+        BitSet block = blocks.get(blockId(id));
+        return block != null && block.get(bit(id));
+    }
+
     /** Returns false if the id was already present. */
     boolean add(MessageId id) {
         BitSet block = blocks.computeIfAbsent(blockId(id), key -> new BitSet());

@@ -59,6 +59,10 @@ final class ParkedGroup {
         return sweepingCount == 0 && targets.stream().anyMatch(target -> target.capacity() > loadingCount);
     }
 
+    boolean isBlocked(MessageId id) {
+        return ids.contains(id) && targets.stream().allMatch(target -> target.blockage() != null);
+    }
+
     boolean hasWork() {
         return sweepCursor != null || (!ids.isEmpty() && hasCapacity());
     }

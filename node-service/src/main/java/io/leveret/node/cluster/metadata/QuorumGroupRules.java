@@ -4,6 +4,7 @@ import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.QuorumGroup;
@@ -64,8 +65,10 @@ final class QuorumGroupRules {
     }
 
     private static void resize(ClusterEdit edit, QueuePlacement queue, int size, int oldMinInSync) {
-        int minInSync = Math.min(
-                Majority.of(size), Math.max(oldMinInSync, queue.inSync().size()));
+        int minInSync = QueueKind.of(queue.queue()).isCompacted()
+                ? oldMinInSync
+                : Math.min(
+                        Majority.of(size), Math.max(oldMinInSync, queue.inSync().size()));
         edit.accept(edit.definitions.withQuorumGroup(queue.queue(), new QuorumGroup(size, minInSync)));
     }
 

@@ -5,6 +5,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -42,6 +43,15 @@ final class KeyedSerializer<T> {
             runFirst(key, line);
         }
         return pending.result;
+    }
+
+    /** Fails an operation that waits behind the caller's own. */
+    void cancel(String key, Object id) {
+        Pending<T> pending = Objects.requireNonNull(pendingByKey.get(key)).remove(id);
+        if (pending != null) {
+            pendingBytes -= pending.bytes;
+            pending.result.completeExceptionally(new QueueUnavailableException("the request is obsolete"));
+        }
     }
 
     private void runFirst(String key, Map<Object, Pending<T>> line) {

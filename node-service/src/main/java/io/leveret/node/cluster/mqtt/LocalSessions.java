@@ -14,6 +14,8 @@ import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.broker.mqtt.SessionStore.Eviction;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Map;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class LocalSessions {
     /** Well below the request timeout, after which a node counts as silent. */
     private static final long EVICTION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long PASSIVE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final MqttContext context;
     private final RequestSender sender;
@@ -68,7 +72,7 @@ final class LocalSessions {
         return result;
     }
 
-    /** Closes the connections whose epoch has ended, or whose vhost has lost one of its MQTT queues. */
+    /** Closes the connections whose epoch has ended, or whose vhost has lost its MQTT queues or their records. */
     void evictFenced() {
         for (Session session : sessions.values()) {
             if (session.isFenced()) {
@@ -87,6 +91,9 @@ final class LocalSessions {
         private final String clientId;
         private final Consumer<Eviction> onEvicted;
         private Owner owner = UNASSIGNED;
+        /** The session queue when the owner was assigned. */
+        private @Nullable QueuePlacement origin;
+
         private boolean isEvicted;
         /** Whether a coordinator may have received the request to open. */
         private boolean mayBeRecorded;
@@ -112,6 +119,7 @@ final class LocalSessions {
                                     retry(attempt, () -> prepare(request, attempt + 1));
                                 } else {
                                     owner = new Owner(epoch, lastNumber.incrementAndGet());
+                                    origin = context.store().cluster().placement(MqttQueues.sessions(vhost));
                                     sessions.put(owner, this);
                                     SessionRecord record =
                                             new SessionRecord(owner, SessionRecord.State.CONNECTED, 0, request.will());
@@ -150,15 +158,15 @@ final class LocalSessions {
         }
 
         boolean isFenced() {
-            return !hasCoordinator() || context.store().image().queue(MqttQueues.retained(vhost)) == null;
-        }
-
-        /** False if nobody needs to hear from this session: its record is gone, or will be treated as orphaned. */
-        private boolean hasCoordinator() {
-            DefinitionsImage image = context.store().image();
-            return context.isActive(owner.epoch())
-                    && image.queue(MqttQueues.sessions(vhost)) != null
-                    && image.role(vhost) != VhostReplicationState.Role.PASSIVE;
+            ClusterImage image = context.store().cluster();
+            QueuePlacement current = image.placement(MqttQueues.sessions(vhost));
+            boolean mayHaveLostRecord = origin == null
+                    || current == null
+                    || current.incarnation() != origin.incarnation()
+                    || (current.lossyEpoch() != origin.lossyEpoch() && current.lossyEpoch() != 0);
+            return mayHaveLostRecord
+                    || !context.isActive(owner.epoch())
+                    || image.placement(MqttQueues.retained(vhost)) == null;
         }
 
         void evict(Eviction cause) {
@@ -200,8 +208,13 @@ final class LocalSessions {
         }
 
         private void sendClose(MqttRequest.Close request, int attempt) {
-            if (!mayBeRecorded || !hasCoordinator()) {
+            DefinitionsImage image = context.store().image();
+            if (!mayBeRecorded || !context.isActive(owner.epoch()) || image.queue(MqttQueues.sessions(vhost)) == null) {
                 sessions.remove(owner);
+                return;
+            } else if (image.role(vhost) == VhostReplicationState.Role.PASSIVE) {
+                // The vhost may be promoted again with the record still in its queue.
+                executor.schedule(() -> sendClose(request, attempt), PASSIVE_RETRY_NANOS);
                 return;
             }
             sender.sendToLeader(MqttQueues.sessions(vhost), request, executor).thenAccept(response -> {

@@ -54,7 +54,8 @@ public final class MqttService implements SessionStore, RetainedStore {
             watchAll(image);
         }
         for (ClusterDelta.PlacementChange change : delta.placements()) {
-            mayFence |= change.after() == null && QueueKind.of(change.queue()).isCompacted();
+            mayFence |= (change.after() == null || change.after().lossyEpoch() != 0)
+                    && QueueKind.of(change.queue()).isCompacted();
             watch(change.queue());
         }
         if (mayFence) {

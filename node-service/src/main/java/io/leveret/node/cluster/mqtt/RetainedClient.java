@@ -15,6 +15,7 @@ import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.PublishSource;
 import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
@@ -78,9 +79,21 @@ final class RetainedClient {
 
     /** Like {@link #read}, but the first page includes the messages that are still on their way to the queue. */
     CompletionStage<RetainedPage> readForSubscription(MqttRequest.Read request, SerialExecutor executor) {
-        return request.after() == null
-                ? barrier.await().thenComposeAsync(ignored -> read(request, executor), executor)
-                : read(request, executor);
+        if (request.after() != null) {
+            return read(request, executor);
+        }
+        // In a failover the barrier gives up, and the read may overtake the resends.
+        long epoch = leaderEpoch(request.vhost());
+        return barrier.await()
+                .thenComposeAsync(ignored -> read(request, executor), executor)
+                .thenCompose(page -> leaderEpoch(request.vhost()) == epoch
+                        ? CompletableFuture.completedFuture(page)
+                        : readForSubscription(request, executor));
+    }
+
+    private long leaderEpoch(VhostName vhost) {
+        QueuePlacement placement = context.store().cluster().placement(MqttQueues.retained(vhost));
+        return placement == null ? 0 : placement.epoch();
     }
 
     private final class PendingRead {

@@ -42,7 +42,7 @@ final class SessionCoordinator {
     private static final Backoff WILL_POLL_NANOS =
             new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
     /** About a second, in which a will reaches all targets that are available. */
-    private static final int PATIENT_POLLS = 15;
+    private static final int MAX_WILL_POLLS = 15;
 
     private final MqttContext context;
     private final RequestSender sender;
@@ -53,7 +53,9 @@ final class SessionCoordinator {
     /** The active epochs that records are known to have. The end of one starts a scan. */
     private final Set<String> epochs = new HashSet<>();
 
-    private boolean needsScan = true;
+    private int loadCount;
+    private long servingSinceMillis;
+    private boolean needsScan;
     private boolean isScanning;
 
     SessionCoordinator(MqttContext context, RequestSender sender, PublishBarrier barrier, CompactedQueue queue) {
@@ -90,6 +92,8 @@ final class SessionCoordinator {
     private CompletionStage<Boolean> displace(MqttRequest.Open request, SessionRecord previous) {
         if (previous.state() == State.CONNECTED) {
             return new OwnerEviction(context, sender, queue, previous).start().thenCompose(closure -> {
+                // A retry of the evicted connection would evict its successor in turn.
+                operations.cancel(request.clientId(), previous.owner());
                 SessionRecord closed = apply(closure, previous);
                 return closed != null && precedes(closed, request)
                         ? markDue(request.clientId(), closed, true)
@@ -134,7 +138,11 @@ final class SessionCoordinator {
 
     /** Looks for records that need a timer: those of an earlier leader, and those of an epoch that has ended. */
     void tick() {
-        needsScan |= epochs.removeIf(epoch -> !context.isActive(epoch));
+        if (loadCount == 0 || !queue.isServing()) {
+            servingSinceMillis = now();
+        }
+        needsScan |= epochs.removeIf(epoch -> !context.isActive(epoch)) || loadCount != queue.loadCount();
+        loadCount = queue.loadCount();
         if (needsScan && !isScanning && queue.isServing()) {
             needsScan = false;
             isScanning = true;
@@ -190,10 +198,15 @@ final class SessionCoordinator {
                     .thenCompose(closure -> onClosed(clientId, record, closure));
         } else if (record.state() == State.DUE) {
             return publishWill(clientId, false);
-        } else if (record.dueAtMillis() <= now()) {
+        }
+        // The grace time counts only while the client could have returned.
+        long dueAtMillis = record.state() == State.ORPHANED
+                ? Math.max(record.dueAtMillis(), servingSinceMillis + context.willGraceMillis())
+                : record.dueAtMillis();
+        if (dueAtMillis <= now()) {
             return markDue(clientId, record, false);
         }
-        scheduleReview(clientId, record.dueAtMillis() - now());
+        scheduleReview(clientId, dueAtMillis - now());
         return completedFuture(true);
     }
 
@@ -206,29 +219,37 @@ final class SessionCoordinator {
      * Sends a due will as a dead letter, which its targets deduplicate, and refuse from a former leader. If the client has returned, completes only when the will can no longer arrive after that client's next messages.
      */
     private CompletionStage<Boolean> publishWill(String clientId, boolean hasReturned) {
-        return queue.whenDurable().thenCompose(ignored -> {
-            queue.deadLetter(clientId);
-            Runnable onDone = barrier.track();
-            CompletableFuture<Boolean> result = new CompletableFuture<>();
-            pollWill(clientId, hasReturned, 0, result);
-            return result.whenComplete((isDone, failure) -> onDone.run());
-        });
+        return queue.whenDurable()
+                .thenCompose(ignored -> {
+                    queue.deadLetter(clientId);
+                    Runnable onDone = barrier.track();
+                    return awaitWill(clientId, false).whenComplete((hasLeft, failure) -> onDone.run());
+                })
+                .thenCompose(hasLeft -> hasLeft || !hasReturned ? completedFuture(true) : awaitWill(clientId, true));
     }
 
-    private void pollWill(String clientId, boolean hasReturned, int polls, CompletableFuture<Boolean> result) {
+    /** Completes with true once the will has left. Unless it is withdrawing, completes with false after a second. */
+    private CompletionStage<Boolean> awaitWill(String clientId, boolean isWithdrawing) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        pollWill(clientId, isWithdrawing, 0, result);
+        return result;
+    }
+
+    private void pollWill(String clientId, boolean isWithdrawing, int polls, CompletableFuture<Boolean> result) {
         if (!queue.isServing()) {
             result.completeExceptionally(RestoreHandler.leaderChanged());
             return;
         }
-        if (hasReturned && polls >= PATIENT_POLLS) {
+        if (isWithdrawing) {
             // A subscriber without a leader must not lock the client out, nor learn later that it is offline.
             queue.withdrawIfBlocked(clientId);
         }
-        if (queue.find(clientId) == null || (!hasReturned && polls >= PATIENT_POLLS)) {
-            result.complete(true);
+        boolean hasLeft = queue.find(clientId) == null;
+        if (hasLeft || (!isWithdrawing && polls >= MAX_WILL_POLLS)) {
+            result.complete(hasLeft);
         } else {
             queue.executor()
-                    .schedule(() -> pollWill(clientId, hasReturned, polls + 1, result), WILL_POLL_NANOS.delay(polls));
+                    .schedule(() -> pollWill(clientId, isWithdrawing, polls + 1, result), WILL_POLL_NANOS.delay(polls));
         }
     }
 

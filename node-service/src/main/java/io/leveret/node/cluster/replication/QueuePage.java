@@ -61,7 +61,7 @@ public record QueuePage(
         MessageId until = Collections.min(List.of(start.until, replica.state().end()));
         CompactedQueue compacted =
                 Objects.requireNonNull(replica.leadership(start.epoch)).compacted();
-        if (compacted != null && !compacted.suspendCompaction(until)) {
+        if (compacted != null && !compacted.pin(until) && until.equals(start.until)) {
             throw new QueueUnavailableException("it was compacted while it was read");
         }
         List<LiveMessage> selected = new ArrayList<>();

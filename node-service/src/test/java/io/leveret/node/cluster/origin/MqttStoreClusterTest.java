@@ -21,9 +21,14 @@ import io.leveret.node.broker.mqtt.RetainedStore;
 import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.broker.mqtt.SessionStore.Eviction;
 import io.leveret.node.broker.mqtt.Will;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.runtime.SerialExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,6 +171,40 @@ class MqttStoreClusterTest {
             updateAll.run();
         }
         assertThat(saved).hasSize(600);
+        cluster.awaitHeld(2 * 600, RETAINED, "a", "c");
+    }
+
+    @Test
+    void restoreDoesNotReplaceNewerValues() throws IOException {
+        start(NEVER);
+        Client client = new Client("b", "sensor").opened();
+        client.retain("t.1", "live").join();
+        List<SavedMessage> saved = Stream.of(
+                        Client.message("t.1", "saved"),
+                        Client.message("t.2", "superseded"),
+                        Client.message("t.2", "saved"))
+                .map(message -> new SavedMessage(message, null, RequeueState.NONE))
+                .toList();
+        QueuePlacement queue = cluster.placement(RETAINED);
+        LocalReplica leader = cluster.node("a").replicas.replica(queue.incarnation());
+        CompletableFuture<RestorePage.Progress> restored = new CompletableFuture<>();
+
+        leader.executor()
+                .execute(() -> leader.leadership(queue.epoch()).restore(new RestorePage(1, 1, saved), restored));
+        restored.join();
+        cluster.kill("a");
+
+        assertThat(client.read("#")).isEqualTo(Map.of("t.1", "live", "t.2", "saved"));
+    }
+
+    @Test
+    void deletingTheSessionQueueClosesItsClients() throws IOException {
+        start(NEVER);
+        Client client = new Client("b", "device").opened();
+
+        cluster.metadata.apply(new ClusterCommand.Define(new DefinitionChange.DeleteQueue(MqttQueues.sessions(VHOST))));
+
+        assertThat(client.call(() -> client.eviction).join()).isEqualTo(Eviction.FENCED);
     }
 
     @Test

@@ -266,10 +266,14 @@ final class ChunkList {
         end = newHead + size;
     }
 
-    /** Removes the chunk if it is empty, or compacts it if it is sparse. Returns the position of the next chunk. */
+    /** Removes the chunk if it is empty, or merges or compacts it if it is sparse. Returns the position of the next chunk. */
     int removeOrCompact(int position) {
         LiveChunk chunk = array[position];
         if (chunk.liveCount == 0) {
+            return removeChunk(position);
+        }
+        if (position > head && position + 1 < end && shouldMerge(array[position - 1], chunk)) {
+            array[position - 1].absorb(chunk);
             return removeChunk(position);
         }
         if (position + 1 < end && chunk.count >= MIN_SLOTS_TO_COMPACT && chunk.liveCount <= chunk.count / 4) {
@@ -277,6 +281,14 @@ final class ChunkList {
             modCount++;
         }
         return position + 1;
+    }
+
+    /** In a compacted queue, each rarely updated key would otherwise keep a chunk of its own. */
+    private static boolean shouldMerge(LiveChunk previous, LiveChunk chunk) {
+        return chunk.liveCount <= LiveChunk.MIN_SLOTS
+                && previous.liveCount < MIN_SLOTS_TO_COMPACT
+                && previous.epoch == chunk.epoch
+                && previous.canStoreIndex(chunk.lastIndex());
     }
 
     private int removeChunk(int position) {

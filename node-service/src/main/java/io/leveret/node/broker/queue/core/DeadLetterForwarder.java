@@ -22,6 +22,11 @@ public interface DeadLetterForwarder {
         return null;
     }
 
+    /** Whether the dead letter is parked, and none of its remaining targets can take it. */
+    default boolean isBlocked(MessageId id) {
+        return false;
+    }
+
     /**
      * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The target
      * queues may then discard the ids that they keep for deduplication.

@@ -413,6 +413,20 @@ final class LiveChunk {
         return right;
     }
 
+    /** Takes over the messages of the following chunk, which becomes empty. */
+    void absorb(LiveChunk next) {
+        compact();
+        for (int slot = next.first; slot < next.count; slot++) {
+            if (next.isLive(slot)) {
+                insert(count, next.entry(slot));
+                flags[count - 1] = next.flags[slot];
+                next.clear(slot);
+            }
+        }
+        recount();
+        next.recount();
+    }
+
     private void recount() {
         liveCount = 0;
         readyCount = 0;

@@ -170,6 +170,10 @@ final class PendingDeadLetters implements DeadLetterStore {
         return forwarder == null || count() == 0 ? null : forwarder.blockage();
     }
 
+    boolean isBlocked(MessageId id) {
+        return forwarder != null && forwarder.isBlocked(id);
+    }
+
     boolean hasInFlight() {
         return forwarder != null && !forwarder.inFlight().isEmpty();
     }

@@ -354,9 +354,9 @@ public final class QueueLeader {
         }
     }
 
-    /** Whether dead letters wait for a target that cannot take them. */
-    public boolean hasBlockedDeadLetters() {
-        return deadLetters.blockage() != null;
+    /** Whether a dead letter only waits for targets that cannot take it. */
+    public boolean isDeadLetterBlocked(MessageId id) {
+        return deadLetters.isBlocked(id);
     }
 
     // Operations on the whole queue.

@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns publish ids to messages restored from a backup. Each restore poses as a dead-letter source queue with a
@@ -21,6 +22,10 @@ public final class RestorePublishIds {
     /** Returns the publish id of a restore's message with the given number. */
     public static PublishId of(long restoreId, long number) {
         return new PublishId(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL, number);
+    }
+
+    public static boolean isRestore(@Nullable PublishId id) {
+        return id != null && id.isDeadLetter() && id.boot() >= RESTORE_ID_LIMIT;
     }
 
     /** Returns how many messages the backup restore has enqueued, including those that were consumed since. */

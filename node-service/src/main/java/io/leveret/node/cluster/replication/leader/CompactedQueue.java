@@ -15,9 +15,11 @@ import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
 import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +48,10 @@ public final class CompactedQueue {
     private static final int KEYS_PER_SWEEP = 4096;
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** How long compaction waits for a backup's next page. */
-    private static final int SUSPENDED_SWEEPS = 60;
+    /** How long messages stay pinned without a backup's next page. */
+    private static final int PINNED_SWEEPS = 60;
+
+    private static final int MAX_SETTLED_RANGES = 4096;
 
     private record PendingWrite(MessageId lastEvent, CompletableFuture<Void> future) {}
 
@@ -60,11 +64,17 @@ public final class CompactedQueue {
     private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
 
     private CompactionIndex index = new CompactionIndex();
-    private long supersededBytes;
+    /** Superseded messages that a backup may still have to read. */
+    private final List<MessageId> pinned = new ArrayList<>();
+
+    private final IdRangeSet restoredIds = new IdRangeSet();
+
+    private MessageId pinnedUpTo = MessageId.ZERO;
+    private long pinnedBytes;
+    private int loadCount;
+    private boolean isPaused;
     private String sweepCursor = "";
-    private int suspendedSweeps;
-    /** The end of the log when superseded messages were last removed. */
-    private MessageId compactedAt = MessageId.ZERO;
+    private int pinnedSweeps;
 
     private long refusedCount;
     private boolean isLoading;
@@ -98,7 +108,7 @@ public final class CompactedQueue {
     }
 
     private boolean isWritable() {
-        return !isClosed && !isLoading && !core.isRefusingPublishes();
+        return !isClosed && !isPaused && !isLoading && !core.isRefusingPublishes();
     }
 
     /** @throws QueueUnavailableException unless the queue {@link #isServing} */
@@ -106,6 +116,16 @@ public final class CompactedQueue {
         if (!isServing()) {
             throw RestoreHandler.leaderChanged();
         }
+    }
+
+    /** Stops all writes except publishes, so that a switchover finds the queue at rest. */
+    void setPaused(boolean paused) {
+        isPaused = paused;
+    }
+
+    /** Returns a number that changes when messages have arrived other than by a write. */
+    public int loadCount() {
+        return loadCount;
     }
 
     // ---- reads
@@ -214,11 +234,10 @@ public final class CompactedQueue {
         }
     }
 
-    /** Removes a dead letter if it is not in flight, and a target is unavailable. */
+    /** Removes a dead letter if it only waits for unavailable targets. */
     public void withdrawIfBlocked(String key) {
-        requireServing();
         LiveMessage entry = find(key);
-        if (entry != null && queue.hasBlockedDeadLetters() && queue.take(entry.id())) {
+        if (entry != null && isWritable() && queue.isDeadLetterBlocked(entry.id()) && queue.take(entry.id())) {
             output.settle(IdRangeSet.of(entry.id()), MessageOutcome.SUPERSEDED);
         }
     }
@@ -229,7 +248,7 @@ public final class CompactedQueue {
         LiveMessage previous = id == null ? null : live.get(id);
         long growth = bodyBytes - (previous == null ? 0L : previous.bodyBytes());
         boolean lacksMemory = id == null && memory.isFull() && (bodyBytes > 0 || !mayDropTombstones());
-        if (!lacksMemory && (growth <= 0 || live.bytes() - supersededBytes + growth <= MAX_BODY_BYTES)) {
+        if (!lacksMemory && (growth <= 0 || live.bytes() - pinnedBytes + growth <= MAX_BODY_BYTES)) {
             return true;
         }
         if (Long.bitCount(++refusedCount) == 1) {
@@ -270,18 +289,26 @@ public final class CompactedQueue {
         MessageId id = queue.publish(message, publishId, floor, isResent);
         if (!fits && id != null) {
             // A refused will would be retried forever, and block the wills behind it.
-            suspendedSweeps = 0;
-            compact();
             remove(message.routingKey(), id, MessageOutcome.MAXLEN);
         }
         return id;
     }
 
-    /** Called for each message that enters the log. */
-    void onAdded(MessageId id, Message message) {
-        MessageId obsolete = index.add(message.routingKey(), id, message.body().length == 0);
-        LiveMessage entry = obsolete == null ? null : live.get(obsolete);
-        supersededBytes += entry == null ? 0 : entry.bodyBytes();
+    /** Called for each message that enters the log. One from a backup yields to what a client has published meanwhile. */
+    void onAppended(MessageId id, Message message) {
+        if (RestorePublishIds.isRestore(message.publishId())) {
+            MessageId current = index.get(message.routingKey());
+            restoredIds.add(id);
+            if (current != null && live.contains(current) && !restoredIds.contains(current)) {
+                index.discard(id);
+                return;
+            }
+        }
+        addToIndex(id, message);
+    }
+
+    private void addToIndex(MessageId id, Message message) {
+        index.add(message.routingKey(), id, message.body().length == 0);
         updateMemory();
     }
 
@@ -294,8 +321,9 @@ public final class CompactedQueue {
         needsReload = isLoading;
         if (!isLoading) {
             isLoading = true;
+            loadCount++;
             updateMemory();
-            scan(copy -> onAdded(copy.id(), copy.message()), () -> {
+            scan(copy -> addToIndex(copy.id(), copy.message()), () -> {
                 isLoading = false;
                 if (needsReload) {
                     load();
@@ -308,11 +336,13 @@ public final class CompactedQueue {
     // ---- compaction
 
     /**
-     * Keeps superseded messages for a while, because a backup would miss a key whose value moves past the end of its snapshot. Returns false if that may have happened already.
+     * Keeps the superseded messages up to an id for a while, because a backup would miss a key whose value moves past the end of its snapshot. Returns false if they were not pinned before.
      */
-    public boolean suspendCompaction(MessageId snapshotEnd) {
-        suspendedSweeps = SUSPENDED_SWEEPS;
-        return compactedAt.compareTo(snapshotEnd) <= 0;
+    public boolean pin(MessageId snapshotEnd) {
+        pinnedSweeps = PINNED_SWEEPS;
+        boolean wasPinned = snapshotEnd.compareTo(pinnedUpTo) <= 0;
+        pinnedUpTo = wasPinned ? pinnedUpTo : snapshotEnd;
+        return wasPinned;
     }
 
     /** Removes the superseded messages. Their successors are earlier in the log, so no replica has only the removal. */
@@ -325,19 +355,42 @@ public final class CompactedQueue {
         } else if (mayDropTombstones()) {
             index.dropTombstones();
         }
-        if (suspendedSweeps == 0) {
-            IdRangeSet superseded = index.pollSuperseded();
-            supersededBytes = 0;
-            if (!superseded.isEmpty()) {
-                compactedAt = core.state().end();
-                output.settle(superseded, MessageOutcome.SUPERSEDED);
-            }
+        List<MessageId> superseded = index.pollSuperseded();
+        if (pinnedSweeps == 0) {
+            superseded.addAll(pinned);
+            pinned.clear();
+            pinnedBytes = 0;
+            pinnedUpTo = MessageId.ZERO;
         }
+        settleOrPin(superseded);
         updateMemory();
     }
 
+    /** Goes in id order, so that no prefix of the log has a value without the tombstone that followed it. */
+    private void settleOrPin(List<MessageId> superseded) {
+        Collections.sort(superseded);
+        IdRangeSet batch = new IdRangeSet();
+        for (MessageId id : superseded) {
+            LiveMessage entry = id.compareTo(pinnedUpTo) <= 0 ? live.get(id) : null;
+            if (entry == null) {
+                batch.add(id);
+            } else {
+                pinned.add(id);
+                pinnedBytes += entry.bodyBytes();
+            }
+            if (batch.rangeCount() == MAX_SETTLED_RANGES) {
+                output.settle(batch, MessageOutcome.SUPERSEDED);
+                batch = new IdRangeSet();
+            }
+        }
+        if (!batch.isEmpty()) {
+            output.settle(batch, MessageOutcome.SUPERSEDED);
+        }
+    }
+
+    /** False while an older value could come back in place of a removed one. */
     private boolean mayDropTombstones() {
-        return !isLoading && !core.placement().hasAbandoned();
+        return !isLoading && pinnedSweeps == 0 && !core.placement().hasAbandoned();
     }
 
     /** Removes expired values, which the queue itself does only at its head, and the keys of messages that have left. */
@@ -345,9 +398,9 @@ public final class CompactedQueue {
         if (isClosed) {
             return;
         }
-        suspendedSweeps = Math.max(0, suspendedSweeps - 1);
+        pinnedSweeps = Math.max(0, pinnedSweeps - 1);
         compact();
-        for (int i = 0; i < KEYS_PER_SWEEP && isWritable() && suspendedSweeps == 0; i++) {
+        for (int i = 0; i < KEYS_PER_SWEEP && isWritable(); i++) {
             String key = index.ceilingKey(sweepCursor);
             sweepCursor = key == null ? "" : key + Character.MIN_VALUE;
             if (key == null) {
@@ -356,7 +409,7 @@ public final class CompactedQueue {
             LiveMessage entry = live.get(Objects.requireNonNull(index.get(key)));
             if (entry == null) {
                 index.remove(key);
-            } else if (isExpired(entry)) {
+            } else if (isExpired(entry) && mayDropTombstones()) {
                 remove(key, entry.id(), MessageOutcome.EXPIRED);
             }
         }

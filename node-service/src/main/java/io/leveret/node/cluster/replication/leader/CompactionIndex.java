@@ -1,8 +1,9 @@
 package io.leveret.node.cluster.replication.leader;
 
-import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -15,16 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class CompactionIndex {
     private final NavigableMap<String, MessageId> ids = new TreeMap<>();
     private final Set<String> tombstones = new LinkedHashSet<>();
-    private IdRangeSet superseded = new IdRangeSet();
+    private List<MessageId> superseded = new ArrayList<>();
     private long keyBytes;
 
-    /** Returns the id that has become obsolete, which may be the given one, or null. */
-    @Nullable
-    MessageId add(String key, MessageId id, boolean isTombstone) {
+    void add(String key, MessageId id, boolean isTombstone) {
         MessageId previous = ids.get(key);
-        if (id.equals(previous) || superseded.contains(id)) {
-            return null;
-        }
+
         if (previous == null || previous.compareTo(id) < 0) {
             ids.put(key, id);
             if (isTombstone) {
@@ -35,10 +32,9 @@ final class CompactionIndex {
         }
         if (previous == null) {
             keyBytes += sizeOf(key);
-            return null;
+        } else if (!previous.equals(id)) {
+            superseded.add(previous.min(id));
         }
-        superseded.add(previous.min(id));
-        return previous.min(id);
     }
 
     @Nullable
@@ -67,9 +63,15 @@ final class CompactionIndex {
         }
     }
 
-    IdRangeSet pollSuperseded() {
-        IdRangeSet result = superseded;
-        superseded = new IdRangeSet();
+    /** Marks a message as superseded, although its id is higher. */
+    void discard(MessageId id) {
+        superseded.add(id);
+    }
+
+    /** Returns the ids in any order, possibly with repeats. */
+    List<MessageId> pollSuperseded() {
+        List<MessageId> result = superseded;
+        superseded = new ArrayList<>();
         return result;
     }
 

@@ -200,7 +200,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
         MessageId id = recentMessages.append(event);
         if (compacted != null && event instanceof QueueEvent.Published published) {
-            compacted.onAdded(id, published.message());
+            compacted.onAppended(id, published.message());
         }
         return id;
     }
@@ -244,8 +244,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (policy.mode() == QueueMode.PASSIVE) {
             queue.ledger().markAsCopy();
         }
-        setCompacting(policy.mode() == QueueMode.SERVING
+        setCompacting(policy.mode() != QueueMode.PASSIVE
                 && QueueKind.of(replica.name()).isCompacted());
+        if (compacted != null) {
+            compacted.setPaused(policy.mode() == QueueMode.PAUSED);
+        }
     }
 
     private void setCompacting(boolean isEnabled) {

@@ -2,7 +2,6 @@ package io.leveret.node.cluster.replication.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ class CompactionIndexTest {
         IntStream.of(2, 3, 1, 3, 2).forEach(number -> index.add("k", id(number), false));
 
         assertThat(index.get("k")).isEqualTo(id(3));
-        assertThat(index.pollSuperseded()).isEqualTo(IdRangeSet.range(id(1), id(2)));
+        assertThat(index.pollSuperseded()).containsOnly(id(1), id(2));
     }
 
     @Test
@@ -26,7 +25,7 @@ class CompactionIndexTest {
 
         assertThat(index.size()).isZero();
         assertThat(index.keyBytes()).isZero();
-        assertThat(index.pollSuperseded()).isEqualTo(IdRangeSet.range(id(1), id(2)));
+        assertThat(index.pollSuperseded()).containsOnly(id(1), id(2));
     }
 
     @Test
