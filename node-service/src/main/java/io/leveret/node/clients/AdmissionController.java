@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,8 +108,8 @@ public final class AdmissionController {
     private record NodeLocalKey(String name) implements Key {}
 
     /** An amount requested against one limit, and the error if it is exceeded. A negative max is unlimited. */
-    private record Claim(Key key, int amount, long max, String error) {
-        Claim(Key key, long max, String error) {
+    private record Claim(Key key, int amount, long max, Supplier<String> error) {
+        Claim(Key key, long max, Supplier<String> error) {
             this(key, 1, max, error);
         }
     }
@@ -116,10 +117,13 @@ public final class AdmissionController {
     /** Builds the heap request for a connection, channel or consumer, including its properties or arguments. */
     private Claim heapClaim(int kib, Map<String, ?> table) {
         long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
-        String error = "the connections, channels and consumers of this node have reached their limit of "
-                + (maxBytes >> 20) + " MiB, "
-                + (maxBytes < limits.maxClientBytes() ? "the heap that its definitions leave" : "half of its heap")
-                + ". Close some, or raise -Xmx";
+        Supplier<String> error =
+                () -> "the connections, channels and consumers of this node have reached their limit of "
+                        + (maxBytes >> 20) + " MiB, "
+                        + (maxBytes < limits.maxClientBytes()
+                                ? "the heap that its definitions leave"
+                                : "half of its heap")
+                        + ". Close some, or raise -Xmx";
         return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), maxBytes / KIB, error);
     }
 
@@ -142,16 +146,16 @@ public final class AdmissionController {
                 new Claim(
                         new NodeLocalKey("connections"),
                         limits.maxConnections(),
-                        "connection refused: node connection limit (" + limits.maxConnections() + ") is reached"),
+                        () -> "connection refused: node connection limit (" + limits.maxConnections() + ") is reached"),
                 new Claim(
                         new VhostConnections(vhost),
                         vhostLimit,
-                        "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit ("
+                        () -> "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit ("
                                 + vhostLimit + ") is reached"),
                 new Claim(
                         new UserConnections(user),
                         userLimit,
-                        "connection refused for user '" + user + "': user connection limit (" + userLimit
+                        () -> "connection refused for user '" + user + "': user connection limit (" + userLimit
                                 + ") is reached"));
         return submit(new Permit(user, vhost, executor, claims));
     }
@@ -164,12 +168,12 @@ public final class AdmissionController {
                 new Claim(
                         new NodeLocalKey("channels"),
                         limits.maxChannels(),
-                        "number of channels opened on this node has reached the maximum allowed limit of ("
+                        () -> "number of channels opened on this node has reached the maximum allowed limit of ("
                                 + limits.maxChannels() + ")"),
                 new Claim(
                         new UserChannels(user),
                         userLimit,
-                        "number of channels opened for user '" + user
+                        () -> "number of channels opened for user '" + user
                                 + "' has reached the maximum allowed user limit of (" + userLimit + ")"));
         return submit(new Permit(user, vhost, executor, claims));
     }
@@ -279,7 +283,7 @@ public final class AdmissionController {
 
         private void refuse(Claim claim) {
             release();
-            decision.complete(claim.error());
+            decision.complete(claim.error().get());
         }
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The ring buffer grows to the number of publishes in flight, which the connection's {@link PublishWindow} limits.
  */
 final class PublisherConfirms {
-    private static final int INITIAL_CAPACITY = 64;
+    private static final int INITIAL_CAPACITY = 4;
     /** Placeholder count of pending results while a publish is being routed. Exceeds any real number of queues. */
     private static final int OPEN = 1 << 24;
 

@@ -65,7 +65,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private final long sequence;
     private final boolean cancelOnFailover;
     private final CompletableFuture<Subscription> openFuture = new CompletableFuture<>();
-    private final ArrayDeque<QueuedGet> pendingGets = new ArrayDeque<>();
+    private final ArrayDeque<QueuedGet> pendingGets = new ArrayDeque<>(1);
     private State state = State.WAITING;
     private @Nullable LeaderSession session;
     private long sessionEpoch;

@@ -43,7 +43,7 @@ final class DeliveryLoop {
     private final DeliveryGate gate;
     private final FlowObserver flow;
     private final DeliveryLag lag = new DeliveryLag();
-    private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
+    private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>(1);
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
     private final Runnable turnTask = this::runTurn;
     private boolean isTurnScheduled;

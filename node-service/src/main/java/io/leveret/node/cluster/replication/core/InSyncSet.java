@@ -30,7 +30,7 @@ final class InSyncSet {
     /** The time since which each in-sync mirror has failed to catch up, by node. Reconnecting does not reset it. */
     private final Map<Integer, Long> behindSince = new HashMap<>();
     /** Timestamped samples of the log end, which give a lower bound for the age of an unacknowledged event. */
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>(1);
     /** Nodes treated as out of sync as soon as their removal is proposed. Only tests enable this unsafe behaviour. */
     private final Set<Integer> assumedRemoved = new HashSet<>();
 

@@ -64,7 +64,7 @@ public final class MirrorCore {
 
     private long controls;
     /** For each Compared, Backfill or Drop message not yet on disk, the journal record count after applying it. */
-    private final ArrayDeque<Long> controlRecords = new ArrayDeque<>();
+    private final ArrayDeque<Long> controlRecords = new ArrayDeque<>(1);
 
     private long durableControls;
     private MessageId compareFrom = ZERO_ID;

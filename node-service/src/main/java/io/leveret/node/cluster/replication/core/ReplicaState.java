@@ -53,7 +53,7 @@ public final class ReplicaState {
     private final ProtocolRules rules;
     private final IdRangeSet knownIds;
     private IdRangeSet transientDuplicates = new IdRangeSet();
-    private final ArrayDeque<TailEvent> tail = new ArrayDeque<>();
+    private final ArrayDeque<TailEvent> tail = new ArrayDeque<>(1);
     private final DurabilityTracker durability = new DurabilityTracker();
     final AutoResyncMirrors autoResyncMirrors = new AutoResyncMirrors();
     private EpochEndIndexes epochEnds;
