@@ -35,8 +35,14 @@ public final class EventLoops implements AutoCloseable {
     private final AtomicInteger nextIndex = new AtomicInteger();
 
     public EventLoops(int count, FaultHandler faultHandler) {
+        this("loop", count, faultHandler);
+    }
+
+    /** Creates a separate group, whose threads are named after its purpose. */
+    public EventLoops(String name, int count, FaultHandler faultHandler) {
         IoHandlerFactory handlerFactory = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlerFactory);
+        group = new MultiThreadIoEventLoopGroup(
+                count, new DefaultThreadFactory("leveret-" + name, true), handlerFactory);
         group.forEach(loop -> {
             LoopExecutor executor = new LoopExecutor((EventLoop) loop, faultHandler);
             executors.put((EventLoop) loop, executor);

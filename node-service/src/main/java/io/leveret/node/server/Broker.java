@@ -173,7 +173,7 @@ final class Broker implements MemberCommands.OpenBroker {
             transport = register(newTransport(handshakePool));
             failureDetector = new FailureDetector(transport, node -> store.isUnresponsive(node, config.netTickTime()));
             restorer = new TransientExchangeRestorer(store, loops.next());
-            leases = newLeaseService();
+            leases = newLeaseService(register(new EventLoops("lease", 1, faultHandler)));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), config.role()));
             forceBootMonitor = recoverReplicas();
@@ -231,10 +231,11 @@ final class Broker implements MemberCommands.OpenBroker {
         return peers;
     }
 
-    private LeaseService newLeaseService() {
+    private LeaseService newLeaseService(EventLoops renewalLoop) {
         LeaseService service = new LeaseService(
                 new LeaseService.Dependencies(
                         store, transport, failureDetector, restorer, dataDir::confirmOwnership, loops.next(), clock),
+                renewalLoop.next(),
                 config.publishDeadline(),
                 config.netTickTime());
         store.setPropagation(service);

@@ -47,6 +47,7 @@ class UpgradeIT {
             "declaration_batches",
             "delivery_count_mode",
             "diagnosis_silences",
+            "lease_over_raft",
             "link_reports",
             "mqtt",
             "pending_dead_letters",

@@ -43,6 +43,9 @@ interface LeaseContext {
     /** Completes when this node has applied the entry. Fails if a majority is unreachable. */
     CompletionStage<?> whenApplied(LogPosition position);
 
-    /** Sends a request to a peer. The stage never fails, and completes on the lease protocol's executor. */
+    /** Sends a request to a peer. The stage never fails, and completes on the executor of the service's user. */
     CompletionStage<PeerResponse> send(NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos);
+
+    /** Like {@link #send}, for a renewal over the Raft connection, which involves no event loop on either node. */
+    CompletionStage<PeerResponse> sendOverRaft(NodeName voter, ByteBuffer request);
 }

@@ -58,9 +58,7 @@ final class LeaseGrantor {
      */
     record Ack(int votersHash, long inheritedNanos, Map<NodeName, Long> remainingNanos) {
         static Ack decode(ByteBuffer bytes) {
-            byte[] copy = new byte[bytes.remaining()];
-            bytes.get(copy);
-            RecordReader in = new RecordReader(copy);
+            RecordReader in = readerOf(bytes);
             int votersHash = in.getFixedInt();
             long inherited = in.getVarint();
             Map<NodeName, Long> remaining = new HashMap<>();
@@ -97,10 +95,38 @@ final class LeaseGrantor {
             expiries.put(holder, clock.nanoTime());
             return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
         }
+        return grant(holder);
+    }
+
+    /** Encodes a renewal for the Raft connection, which unlike a link identifies neither of its ends. */
+    static ByteBuffer encodeRaftRenewal(NodeName holder, NodeName voter) {
+        RecordWriter out = new RecordWriter();
+        out.putText(holder.value());
+        out.putText(voter.value());
+        return ByteBuffer.wrap(out.toByteArray());
+    }
+
+    CompletionStage<ByteBuffer> onRaftRenewal(ByteBuffer request) {
+        RecordReader in = readerOf(request);
+        NodeName holder = new NodeName(in.getText());
+        NodeName voter = new NodeName(in.getText());
+        return voter.equals(context.localNode())
+                ? grant(holder)
+                : CompletableFuture.failedFuture(new IllegalArgumentException("this node is not " + voter));
+    }
+
+    private static RecordReader readerOf(ByteBuffer bytes) {
+        byte[] copy = new byte[bytes.remaining()];
+        bytes.get(copy);
+        return new RecordReader(copy);
+    }
+
+    private CompletionStage<ByteBuffer> grant(NodeName holder) {
         if (!context.hasCaughtUp()) {
             return CompletableFuture.failedFuture(new IllegalStateException("this node is still starting"));
         }
-        expiries.put(holder, clock.nanoTime() + GRANT_NANOS);
+        // Read the clock under the entry's lock, so that a concurrent grant cannot store an earlier expiry afterwards.
+        expiries.compute(holder, (node, previous) -> clock.nanoTime() + GRANT_NANOS);
         return CompletableFuture.completedFuture(
                 new Grant(hashVoters(context.voters()), context.definitionsVersion()).encode());
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.lease;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ public final class LeaseService implements MetadataPropagation {
     private final Liveness liveness;
     private final TransientExchangeRestorer restorer;
     private final Supplier<? extends CompletionStage<?>> durability;
+    private final SerialExecutor executor;
+    private final SerialExecutor renewalExecutor;
+    private final LeaseGrantor grantor;
     private final PeerRequests leaseRequests;
     private final PeerRequests barrierRequests;
     private final RoutingLease lease;
@@ -53,17 +58,18 @@ public final class LeaseService implements MetadataPropagation {
     /**
      * Registers with the transport, which must not have started yet. A publish waits up to {@code maxWait} for the
      * lease. {@code tickTime} is the failure detection time, which a definition change may have to wait for if an
-     * unresponsive node does not use leases.
+     * unresponsive node does not use leases. {@code renewalExecutor} must not be shared with clients or queues.
      */
-    public LeaseService(Dependencies deps, Duration maxWait, Duration tickTime) {
+    public LeaseService(Dependencies deps, SerialExecutor renewalExecutor, Duration maxWait, Duration tickTime) {
         store = deps.store();
         liveness = deps.liveness();
         restorer = deps.restorer();
         durability = deps.durability();
-        SerialExecutor executor = deps.executor();
+        executor = deps.executor();
+        this.renewalExecutor = renewalExecutor;
         LeaseContext context = new StoreContext();
-        LeaseGrantor grantor = new LeaseGrantor(context, deps.clock());
-        lease = new RoutingLease(context, executor, deps.clock(), maxWait.toNanos());
+        grantor = new LeaseGrantor(context, deps.clock());
+        lease = new RoutingLease(context, renewalExecutor, deps.clock(), maxWait.toNanos());
         barrier = new MetadataBarrier(
                 context,
                 grantor,
@@ -106,7 +112,10 @@ public final class LeaseService implements MetadataPropagation {
 
     @Override
     public CompletionStage<?> whenCurrent() {
-        return lease.whenValid().thenCompose(valid -> restorer.whenComplete());
+        // Leave the renewal thread, which thousands of waiting callers would hold up.
+        return lease.whenValid()
+                .whenCompleteAsync((valid, failure) -> {}, executor)
+                .thenCompose(valid -> restorer.whenComplete());
     }
 
     @Override
@@ -118,6 +127,11 @@ public final class LeaseService implements MetadataPropagation {
     @Override
     public void announce(LogPosition entry) {
         barrier.announce(entry);
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> onLeaseRenewal(ByteBuffer request) {
+        return grantor.onRaftRenewal(request);
     }
 
     private final class StoreContext implements LeaseContext {
@@ -177,8 +191,24 @@ public final class LeaseService implements MetadataPropagation {
         @Override
         public CompletionStage<PeerResponse> send(
                 NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
-            PeerRequests requests = service == PeerServiceId.ROUTING_LEASE ? leaseRequests : barrierRequests;
-            return requests.request(peer, request, timeoutNanos);
+            return service == PeerServiceId.ROUTING_LEASE
+                    ? leaseRequests
+                            .request(peer, request, timeoutNanos)
+                            .thenApplyAsync(response -> response, renewalExecutor)
+                    : barrierRequests.request(peer, request, timeoutNanos);
+        }
+
+        @Override
+        public CompletionStage<PeerResponse> sendOverRaft(NodeName voter, ByteBuffer request) {
+            if (!new FeatureFlags(store.cluster()).isEnabled(Feature.LEASE_OVER_RAFT)) {
+                return CompletableFuture.completedFuture(new PeerResponse.NotSent());
+            }
+            return store.sendLeaseRenewal(voter, request)
+                    .handleAsync(
+                            (grant, failure) -> failure == null
+                                    ? new PeerResponse.Success(grant)
+                                    : new PeerResponse.Unknown(Causes.describe(failure)),
+                            renewalExecutor);
         }
     }
 }

@@ -65,6 +65,11 @@ abstract class PeerPoll {
 
     private void onCompleted(NodeName node, PeerResponse outcome) {
         inFlight.remove(node);
+        accept(node, outcome);
+    }
+
+    /** Processes the outcome of a request, which a subclass may also have sent by another route. */
+    final void accept(NodeName node, PeerResponse outcome) {
         if (!result.isDone() && outcome instanceof PeerResponse.Success response) {
             onResponse(node, response.payload());
             checkDone();

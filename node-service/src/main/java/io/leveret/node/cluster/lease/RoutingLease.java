@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,18 +32,28 @@ import org.slf4j.LoggerFactory;
  * half have responded and this node has applied their versions, the lease is valid for {@link LeaseGrantor#LEASE_NANOS}
  * from the time of the request. Renewals bypass the Raft leader, so an election does not interrupt them.
  *
- * <p>The public methods are thread-safe; everything else is owned by one executor. At most one renewal is in flight,
- * and there is one waiter per caller.
+ * <p>Links share the event loops with clients, and a burst of connections can delay them by seconds. This class
+ * therefore has its own thread, and hedges a slow renewal by repeating it over the Raft connections.
+ *
+ * <p>The public methods are thread-safe; everything else is owned by one executor. There is one waiter per caller.
  */
 final class RoutingLease {
     private static final Logger LOG = LoggerFactory.getLogger(RoutingLease.class);
 
     private static final long RENEWAL_INTERVAL_NANOS = LEASE_NANOS / 4;
+    private static final long HEDGE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /**
+     * How long after a voter's last grant over the link it may be asked over Raft. A node whose links stay unusable
+     * cannot respond to barriers, so its lease would delay every definition change. Requiring a grant over the link
+     * also ensures that the release by this node's previous process cannot cancel a later grant.
+     */
+    static final long HEDGE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaseContext context;
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final long maxWaitNanos;
+    private final Map<NodeName, Long> lastLinkGrantNanos = new HashMap<>();
 
     private volatile long expiryNanos;
     /**
@@ -53,6 +64,8 @@ final class RoutingLease {
 
     private List<CompletableFuture<@Nullable Void>> waiters = new ArrayList<>();
     private Cancellable waitTimeout = () -> {};
+    private int renewalsInFlight;
+    private boolean isRenewalDue;
     private boolean isReleased;
     private boolean isLapseLogged;
 
@@ -106,43 +119,61 @@ final class RoutingLease {
         return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), LEASE_NANOS);
     }
 
+    private void onRenewalDue() {
+        isRenewalDue = true;
+        renewIfDue();
+    }
+
+    /**
+     * Lets renewals overlap while the lease is valid, so that a slow one does not postpone the next. Once it has lapsed
+     * they do not, or a node that cannot apply the log would keep acquiring grants that delay definition changes.
+     */
+    private void renewIfDue() {
+        if (isRenewalDue && (renewalsInFlight == 0 || isValid())) {
+            renew();
+        }
+    }
+
     private void renew() {
         if (isReleased) {
             return;
         }
         long requestedAt = clock.nanoTime();
+        isRenewalDue = false;
+        renewalsInFlight++;
+        executor.schedule(this::onRenewalDue, RENEWAL_INTERVAL_NANOS);
         isExempt = !context.isLeaseEnabled();
         if (isExempt) {
-            onRenewalFinished(requestedAt);
+            onRenewalFinished();
             return;
         }
         Renewal renewal = new Renewal();
+        Cancellable hedgeTimer = executor.schedule(renewal::hedge, HEDGE_DELAY_NANOS);
         renewal.start(LEASE_NANOS).thenAccept(isGranted -> {
+            hedgeTimer.cancel();
             if (isGranted) {
                 applyGrants(renewal.grants.values(), requestedAt);
             } else {
-                onRenewalFinished(requestedAt);
+                onRenewalFinished();
             }
         });
     }
 
-    /**
-     * Extends the lease once this node has applied the definitions versions that the voters reported. No renewal starts
-     * meanwhile, so a lagging node does not keep acquiring leases that would delay definition changes.
-     */
+    /** Extends the lease once this node has applied the definitions versions that the voters reported. */
     private void applyGrants(Collection<Grant> grants, long requestedAt) {
         CompletableFuture.allOf(grants.stream()
                         .map(grant -> context.whenApplied(grant.version()).toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .whenComplete((applied, failure) -> executor.run(() -> {
-                    if (failure == null && !isReleased) {
+                    if (failure == null && !isReleased && requestedAt + LEASE_NANOS - expiryNanos > 0) {
                         expiryNanos = requestedAt + LEASE_NANOS;
                     }
-                    onRenewalFinished(requestedAt);
+                    onRenewalFinished();
                 }));
     }
 
-    private void onRenewalFinished(long requestedAt) {
+    private void onRenewalFinished() {
+        renewalsInFlight--;
         notifyWaiters();
         boolean hasWaiters = !waiters.isEmpty();
         if (hasWaiters && !isLapseLogged && !isReleased) {
@@ -153,7 +184,7 @@ final class RoutingLease {
             isLapseLogged = false;
             LOG.info("this node's definitions are current again, so it resumes routing");
         }
-        executor.schedule(this::renew, Math.max(0, requestedAt + RENEWAL_INTERVAL_NANOS - clock.nanoTime()));
+        renewIfDue();
     }
 
     private void notifyWaiters() {
@@ -198,7 +229,22 @@ final class RoutingLease {
 
         @Override
         CompletionStage<PeerResponse> send(NodeName voter) {
-            return sendRequest(voter, LeaseGrantor.RENEW);
+            return sendRequest(voter, LeaseGrantor.RENEW).thenApply(response -> {
+                if (response instanceof PeerResponse.Success) {
+                    lastLinkGrantNanos.put(voter, clock.nanoTime());
+                }
+                return response;
+            });
+        }
+
+        void hedge() {
+            lastLinkGrantNanos.values().removeIf(grantedAt -> clock.nanoTime() - grantedAt > HEDGE_WINDOW_NANOS);
+            for (NodeName voter : pendingNodes()) {
+                if (lastLinkGrantNanos.containsKey(voter)) {
+                    context.sendOverRaft(voter, LeaseGrantor.encodeRaftRenewal(context.localNode(), voter))
+                            .thenAccept(response -> accept(voter, response));
+                }
+            }
         }
 
         @Override

@@ -48,6 +48,8 @@ public enum Feature {
     ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent"),
     /** An older node closes the inter-node link when it receives a request for a routing lease. */
     ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
+    /** An older node responds to such a renewal with its Raft term. */
+    LEASE_OVER_RAFT("Renew the routing lease over the Raft connections while the links are slow"),
     /** An older node deletes a non-durable exchange once every node has restarted, even one at a time. */
     TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down"),
 

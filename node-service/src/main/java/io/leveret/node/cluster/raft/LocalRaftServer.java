@@ -8,6 +8,7 @@ import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,7 +77,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private long lastStepDownNanos;
     private int stepDownCount;
     private final RaftAdminClient adminClient;
-    private final TermCheck termCheck = new TermCheck(this::requestTerm);
+    private final TermCheck termCheck = new TermCheck(voter -> sendStaleRead(voter, Message.EMPTY));
 
     /** @param onResponse runs before each response that this Raft server sends; see {@link RaftAuthInterceptor} */
     LocalRaftServer(
@@ -286,9 +287,21 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                         : CompletableFuture.failedFuture(new IOException("the Raft term changed during a read")));
     }
 
-    private CompletableFuture<RaftClientReply> requestTerm(RaftPeerId voter) {
+    /** Queries a voter's state machine directly. Fails if the response is empty, and never throws. */
+    CompletableFuture<ByteBuffer> query(RaftPeerId voter, ByteBuffer request) {
+        return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(request)))
+                .thenCompose(message -> sendStaleRead(voter, message))
+                .thenApply(reply -> {
+                    if (!reply.isSuccess() || reply.getMessage().getContent().isEmpty()) {
+                        throw new IllegalStateException(voter + " refused the query", reply.getException());
+                    }
+                    return reply.getMessage().getContent().asReadOnlyByteBuffer();
+                });
+    }
+
+    private CompletableFuture<RaftClientReply> sendStaleRead(RaftPeerId voter, Message message) {
         return sendRemote(newRequest(voter, RaftClientRequest.staleReadRequestType(0))
-                .setMessage(Message.EMPTY)
+                .setMessage(message)
                 .build());
     }
 

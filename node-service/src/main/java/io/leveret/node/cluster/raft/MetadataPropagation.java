@@ -3,6 +3,7 @@ package io.leveret.node.cluster.raft;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.LogPosition;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -22,6 +23,11 @@ public interface MetadataPropagation {
 
     /** Notifies the other nodes that an entry is committed, without waiting for them. */
     void announce(LogPosition entry);
+
+    /** Responds to another node's {@link RatisMetadataStore#sendLeaseRenewal}. Must not block. */
+    default CompletionStage<ByteBuffer> onLeaseRenewal(ByteBuffer request) {
+        return CompletableFuture.failedFuture(new IllegalStateException("this node grants no leases"));
+    }
 
     /** Implementation for a store without links to other nodes. */
     record Local(Supplier<ClusterImage> image) implements MetadataPropagation {

@@ -17,6 +17,7 @@ import io.leveret.node.runtime.Interruption;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -72,6 +74,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         /** Called when a leader is elected, or this node becomes ready to lead. May be called from any thread. */
         void onLeaderElected();
+
+        /** See {@link MetadataPropagation#onLeaseRenewal}. May be called from any thread. */
+        CompletionStage<ByteBuffer> onLeaseRenewal(ByteBuffer request);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
@@ -263,9 +268,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Responds to a {@link TermCheck}. */
+    /** Responds to a {@link TermCheck}, whose request is empty, or to a renewal of a routing lease. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
+        if (!request.getContent().isEmpty()) {
+            return listener.onLeaseRenewal(request.getContent().asReadOnlyByteBuffer())
+                    .thenApply(grant -> Message.valueOf(ByteString.copyFrom(grant)))
+                    .exceptionally(refusal -> Message.EMPTY) // an error would make the sender replace its connection
+                    .toCompletableFuture();
+        }
         return getServer().thenApply(server -> {
             try {
                 return TermCheck.response(

@@ -62,7 +62,7 @@ final class RaftProposer {
     private final NodeIdentity identity;
     private final RaftOperations raft;
     private final long timeoutNanos;
-    private final BiConsumer<ClusterCommand, LogPosition> catchUp;
+    private final BiConsumer<List<ClusterCommand>, LogPosition> catchUp;
     private final Queue<PendingProposal> queued = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final ConcurrentSkipListMap<Long, PendingProposal> inFlight = new ConcurrentSkipListMap<>();
@@ -79,7 +79,7 @@ final class RaftProposer {
             NodeIdentity identity,
             RaftOperations raft,
             Duration timeout,
-            BiConsumer<ClusterCommand, LogPosition> catchUp) {
+            BiConsumer<List<ClusterCommand>, LogPosition> catchUp) {
         this.node = node;
         this.identity = identity;
         this.raft = raft;
@@ -211,17 +211,21 @@ final class RaftProposer {
                                     .map(proposal -> proposal.bytes)
                                     .toList()),
                             leader)
-                    .whenComplete((reply, failure) -> batch.forEach(proposal -> onReply(proposal, reply, now)));
+                    .whenComplete((reply, failure) -> onReply(batch, reply, now));
         }
     }
 
-    private void onReply(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
+    private void onReply(List<PendingProposal> batch, @Nullable RaftClientReply reply, long sentAt) {
         boolean isCommitted = reply != null && reply.isSuccess();
         // After a successful reply, stop retrying. The proposal completes when this node applies its entry.
-        pending.nextAttempt = isCommitted ? pending.deadline : sentAt + RETRY_NANOS;
-        if (reply != null && isCommitted && !pending.result.isDone() && !raft.isLeader()) {
+        batch.forEach(pending -> pending.nextAttempt = isCommitted ? pending.deadline : sentAt + RETRY_NANOS);
+        List<ClusterCommand> unapplied = batch.stream()
+                .filter(pending -> !pending.result.isDone())
+                .map(pending -> pending.command)
+                .toList();
+        if (reply != null && isCommitted && !unapplied.isEmpty() && !raft.isLeader()) {
             catchUp.accept(
-                    pending.command,
+                    unapplied,
                     LogPosition.decode(reply.getMessage().getContent().asReadOnlyByteBuffer()));
         }
     }

@@ -27,6 +27,7 @@ import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Worker;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -336,6 +337,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
 
         @Override
+        public CompletionStage<ByteBuffer> onLeaseRenewal(ByteBuffer request) {
+            return propagation.onLeaseRenewal(request);
+        }
+
+        @Override
         public void onUnexpectedClose() {
             if (!isClosing) {
                 voterRemoval.onExcluded(
@@ -356,12 +362,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Applies a committed command locally without delay. Also issues a quorum read, which makes the Raft leader
+     * Applies a committed entry locally without delay. Also issues a quorum read, which makes the Raft leader
      * announce the commit to all followers. Definition changes skip that read, as they use {@link #whenPropagated}.
      */
-    private void catchUp(ClusterCommand command, LogPosition position) {
+    private void catchUp(List<ClusterCommand> commands, LogPosition position) {
         whenApplied(position);
-        if (!command.isDefinitionChange()) {
+        if (!commands.stream().allMatch(ClusterCommand::isDefinitionChange)) {
             clusterUpToDate();
         }
     }
@@ -400,6 +406,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         CompletableFuture<Outcome> result = proposer.propose(command, author, clock.nanoTime());
         wake();
         return result;
+    }
+
+    /** Sends a renewal of the routing lease to a voter, bypassing the log. Fails unless it is granted. Thread-safe. */
+    public CompletionStage<ByteBuffer> sendLeaseRenewal(NodeName voter, ByteBuffer request) {
+        return raft.query(RaftPeerId.valueOf(voter.value()), request);
     }
 
     /** Sets how changes are propagated to other nodes. Call once, before {@link #start}. It depends on this store. */

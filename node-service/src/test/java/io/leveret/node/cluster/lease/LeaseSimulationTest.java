@@ -68,7 +68,7 @@ class LeaseSimulationTest {
             node.start();
             return;
         }
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(17)) {
             case 0 -> cluster.isolate(node);
             case 1 -> cluster.cuts.add(List.of(node, other));
             case 2 -> node.isRaftCut = true;
@@ -78,6 +78,7 @@ class LeaseSimulationTest {
             case 6 -> node.start();
             case 7, 8 -> cluster.heal();
             case 9 -> node.redeclare();
+            case 10 -> cluster.cutLinks(node);
             default -> node.declare();
         }
     }

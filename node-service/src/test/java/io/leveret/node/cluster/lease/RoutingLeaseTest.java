@@ -62,6 +62,68 @@ class RoutingLeaseTest {
     }
 
     @Test
+    void leasesSurviveAStallOfAllLinks() {
+        start();
+        cluster.nodes.forEach(cluster::cutLinks);
+
+        for (int millis = 0; millis < 2 * GRANT_MILLIS; millis++) {
+            cluster.advance(1);
+            assertThat(cluster.nodes).allMatch(node -> node.process.lease.isValid());
+        }
+    }
+
+    @Test
+    void aLeaseSurvivesRenewalsThatEachTakeMoreThanHalfOfIt() {
+        start();
+        c.isRaftCut = true;
+        int lagMillis = 1_300;
+
+        for (int millis = 0; millis < 3 * GRANT_MILLIS; millis++) {
+            cluster.committed++;
+            c.process.applied = Math.max(0, cluster.committed - lagMillis);
+            cluster.advance(1);
+            assertThat(c.process.lease.isValid()).isTrue();
+        }
+    }
+
+    @Test
+    void aDeclarationWaitsForALeaseThatWasGrantedOverRaft() {
+        start();
+        cluster.cutLinks(c);
+        cluster.advance(2 * GRANT_MILLIS);
+        cluster.isolate(c);
+
+        assertThat(millisToDeclare(a)).isGreaterThan(GRANT_MILLIS / 2);
+    }
+
+    @Test
+    void aNodeWhoseLinksStayDownStopsDelayingDeclarations() {
+        start();
+        cluster.cutLinks(c);
+        cluster.advance(RoutingLease.HEDGE_WINDOW_NANOS / MILLISECOND + GRANT_MILLIS);
+
+        assertThat(c.process.lease.isValid()).isFalse();
+        assertThat(millisToDeclare(a)).isLessThan(ROUND_TRIP_MILLIS);
+    }
+
+    @Test
+    void raftIsNotUsedWhileEnoughLinksRespond() {
+        start();
+        cluster.cuts.add(List.of(a, c));
+        cluster.advance(GRANT_MILLIS);
+
+        assertThat(cluster.raftRenewals).isZero();
+    }
+
+    @Test
+    void aRenewalThatReachesTheWrongVoterIsRefused() {
+        start();
+
+        assertThat(c.process.grantor.onRaftRenewal(LeaseGrantor.encodeRaftRenewal(a.name, b.name)))
+                .isCompletedExceptionally();
+    }
+
+    @Test
     void aHeldPublishContinuesOnceTheNodeHasCaughtUp() {
         start();
         cluster.isolate(c);
@@ -173,6 +235,7 @@ class RoutingLeaseTest {
 
         assertThat(hex(grant.encode())).isEqualTo("0001b402" + "00000001" + "0000000000000002" + "0000000000000003");
         assertThat(hex(ack.encode())).isEqualTo("0001b402" + "05" + "01" + "026e32" + "ac02");
+        assertThat(hex(LeaseGrantor.encodeRaftRenewal(a.name, b.name))).isEqualTo("026e30" + "026e31");
         assertThat(Grant.decode(grant.encode())).isEqualTo(grant);
         assertThat(Ack.decode(ack.encode())).isEqualTo(ack);
     }

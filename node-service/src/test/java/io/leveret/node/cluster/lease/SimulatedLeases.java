@@ -37,6 +37,7 @@ final class SimulatedLeases {
     final Set<List<Node>> cuts = new HashSet<>();
 
     int maxLatencyMillis = 2;
+    int raftRenewals;
     long committed;
     long acknowledged;
     boolean isLeaseEnabled = true;
@@ -58,6 +59,11 @@ final class SimulatedLeases {
     /** Cuts the node's links and its Raft connections in both directions. */
     void isolate(Node node) {
         node.isRaftCut = true;
+        cutLinks(node);
+    }
+
+    /** Holds back the frames on all links of the node, as a busy event loop does. */
+    void cutLinks(Node node) {
         for (Node other : nodes) {
             cuts.add(List.of(node, other));
             cuts.add(List.of(other, node));
@@ -152,10 +158,10 @@ final class SimulatedLeases {
     /** One run of a node. It starts with an empty state machine, and with no memory of its grants. */
     final class Process implements LeaseContext, SerialExecutor, NodeClock {
         final RoutingLease lease;
+        final LeaseGrantor grantor;
         long applied;
 
         private final Node node;
-        private final LeaseGrantor grantor;
         private final MetadataBarrier barrier;
         private final long clockOrigin = random.nextLong();
         private final List<Reach> reaches = new ArrayList<>();
@@ -245,11 +251,7 @@ final class SimulatedLeases {
         @Override
         public CompletionStage<PeerResponse> send(
                 NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
-            Process target = nodes.stream()
-                    .filter(each -> each.name.equals(peer))
-                    .findFirst()
-                    .orElseThrow()
-                    .process;
+            Process target = processOf(peer);
             if (target == null) {
                 return CompletableFuture.completedFuture(new PeerResponse.NotSent());
             }
@@ -265,6 +267,34 @@ final class SimulatedLeases {
                                                     ? new PeerResponse.Success(response)
                                                     : new PeerResponse.Refused(failure.getMessage())))));
             return answer;
+        }
+
+        private Process processOf(NodeName peer) {
+            return nodes.stream()
+                    .filter(each -> each.name.equals(peer))
+                    .findFirst()
+                    .orElseThrow()
+                    .process;
+        }
+
+        @Override
+        public CompletionStage<PeerResponse> sendOverRaft(NodeName voter, ByteBuffer request) {
+            raftRenewals++;
+            Process target = processOf(voter);
+            CompletableFuture<PeerResponse> response = new CompletableFuture<>();
+            transmitOverRaft(
+                    target,
+                    () -> target.grantor
+                            .onRaftRenewal(request)
+                            .thenAccept(grant -> target.transmitOverRaft(
+                                    this, () -> response.complete(new PeerResponse.Success(grant)))));
+            return response;
+        }
+
+        private void transmitOverRaft(Process target, Runnable delivery) {
+            if (target != null && !node.isRaftCut && !target.node.isRaftCut) {
+                target.schedule(delivery, random.nextInt(maxLatencyMillis + 1) * MILLISECOND);
+            }
         }
 
         private CompletionStage<ByteBuffer> handle(NodeName sender, PeerServiceId service, ByteBuffer request) {

@@ -6,6 +6,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.CommandCodec;
+import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -19,8 +20,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,10 +40,12 @@ class RaftProposerTest {
     /** A Raft group that agrees at once. Another thread applies each command while the worker takes its next step. */
     private static final class QuickRaft implements RaftOperations {
         private final LinkedBlockingQueue<byte[]> written = new LinkedBlockingQueue<>();
+        private RaftClientReply reply;
+        private boolean isLeader = true;
 
         @Override
         public boolean isLeader() {
-            return true;
+            return isLeader;
         }
 
         @Override
@@ -49,7 +56,7 @@ class RaftProposerTest {
         @Override
         public CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader) {
             written.add(command);
-            return new CompletableFuture<>();
+            return reply == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(reply);
         }
     }
 
@@ -76,6 +83,32 @@ class RaftProposerTest {
         assertThat(raft.written)
                 .as("an entry that is stuck holds back no other")
                 .hasSize(1);
+    }
+
+    @Test
+    void aFollowerCatchesUpOncePerEntry() throws Exception {
+        NodeName node = new NodeName("rabbit1@localhost");
+        LogPosition entry = new LogPosition(0, 1, 2);
+        QuickRaft raft = new QuickRaft();
+        raft.isLeader = false;
+        raft.reply = RaftClientReply.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(raft.leader())
+                .setGroupId(RaftGroupId.randomId())
+                .setSuccess()
+                .setMessage(Message.valueOf(ByteString.copyFrom(entry.encode())))
+                .build();
+        NodeIdentity identity = NodeIdentity.incrementBoot(home, new SecureRandomness(), new SystemClock());
+        Queue<LogPosition> awaited = new ArrayDeque<>();
+        RaftProposer proposer = new RaftProposer(
+                node, identity, raft, Duration.ofMinutes(1), (commands, position) -> awaited.add(position));
+        for (int i = 0; i < 10; i++) {
+            proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", 0);
+        }
+
+        proposer.step(0);
+
+        assertThat(awaited).containsExactly(entry);
     }
 
     @Test
