@@ -6,6 +6,7 @@ import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.Endpoints;
 import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
