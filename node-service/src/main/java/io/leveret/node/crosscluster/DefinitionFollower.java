@@ -149,6 +149,10 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private void applyAdditions() throws LinkException {
+        if (new FeatureFlags(local.services().store().cluster()).isEnabled(Feature.MQTT)) {
+            // A queue whose change is refused is replaced below, like any other that differs.
+            local.applyDefinitions(desired.sessionExpiryChanges(localImage()));
+        }
         checkedImage = localImage();
         checkedAtNanos = local.services().clock().nanoTime();
         Set<UserName> users = updateReplicatedUsers();

@@ -7,6 +7,7 @@ import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyInheritance;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -180,6 +181,21 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             Object value = image.userLimits(name).get(limit);
             if (!Objects.equals(value, target.userLimits(name).get(limit))) {
                 changes.add(new SetUserLimit(name, limit, value instanceof Number number ? number.longValue() : null));
+            }
+        }
+        return changes;
+    }
+
+    /** Returns the changes that give the MQTT queues in {@code target} their new expiry, so that they keep their messages. */
+    List<DefinitionChange> sessionExpiryChanges(DefinitionsImage target) {
+        List<DefinitionChange> changes = new ArrayList<>();
+        for (QueueDefinition queue : image.queues(vhost).values()) {
+            QueueDefinition copy = queue.name().value().startsWith("mqtt-") ? target.queue(queue.name()) : null;
+            if (copy != null
+                    && DefinitionChange.SetQueueExpiry.millisOf(copy)
+                            != DefinitionChange.SetQueueExpiry.millisOf(queue)) {
+                changes.add(new DefinitionChange.SetQueueExpiry(
+                        queue.name(), DefinitionChange.SetQueueExpiry.millisOf(queue)));
             }
         }
         return changes;

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.SystemClock;
@@ -121,6 +123,31 @@ class CopiedDefinitionsTest extends TwoClusters {
 
         assertThat(takeAll(second, "held")).isEmpty();
         assertThat(takeAll(second, "resumed")).containsExactly(0, 1);
+    }
+
+    @Test
+    void changedSessionExpiryKeepsTheCopiedQueue() throws Exception {
+        String queue = "mqtt-subscription-cqos1";
+        second.define(FeatureFlags.changeToEnable(Feature.MQTT.flag()));
+        Channel active = channel(first);
+        declare(active, queue, Map.of("x-expires", 600_000));
+        publish(active, queue, 0, 2);
+        follow(second, first);
+        QueueName name =
+                QueueName.of(get(second, "/queues/$/" + queue).get("vhost").asString(), queue);
+        var copy = second.broker().queues().find(name);
+
+        first.define(new DefinitionChange.SetQueueExpiry(name, 700_000));
+
+        await().atMost(SOON)
+                .until(() -> get(second, "/queues/$/" + queue)
+                                .at("/arguments/x-expires")
+                                .asInt()
+                        == 700_000);
+        caughtUp(second);
+        promote(second);
+        assertThat(copy.isDeleted()).isFalse();
+        assertThat(takeAll(second, queue)).containsExactly(0, 1);
     }
 
     @Test

@@ -324,6 +324,15 @@ public final class ChangeCodec {
                 in -> new DefinitionChange.DeleteQueueIfOwner(
                         new QueueName(readVhostName(in), in.getText()), DefinitionCodec.readOwner(in)));
         register(
+                56,
+                DefinitionChange.SetQueueExpiry.class,
+                (out, change) -> {
+                    writeName(out, change.queue().vhost(), change.queue().value());
+                    out.putFixedLong(change.millis());
+                },
+                in -> new DefinitionChange.SetQueueExpiry(
+                        new QueueName(readVhostName(in), in.getText()), in.getFixedLong()));
+        register(
                 51,
                 DefinitionChange.DeleteParameterIfEqual.class,
                 (out, change) -> DefinitionCodec.write(out, change.expected()),

@@ -9,6 +9,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
@@ -370,6 +371,20 @@ public sealed interface DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
             return TopologyRules.deleteQueueIfOwner(edit, queue, owner);
+        }
+    }
+
+    /** Replaces the {@code x-expires} argument of a queue, or removes it for {@link Long#MAX_VALUE}. Needs the feature flag {@code mqtt}. */
+    record SetQueueExpiry(QueueName queue, long millis) implements DefinitionChange {
+        public static long millisOf(QueueDefinition queue) {
+            return queue.arguments().get(PolicyKey.EXPIRES.argument()) instanceof Number millis
+                    ? millis.longValue()
+                    : Long.MAX_VALUE;
+        }
+
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return TopologyRules.setExpiry(edit, queue, millis);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * The effects of one change, including cascading ones. Each list is in the order in which the effects occurred.
  *
  * @param isReload true if a snapshot was installed, in which case the lists are empty and anything may differ
+ * @param queuesUpdated the queues whose arguments changed
  * @param policies the vhosts whose policies or operator policies changed
  * @param access the users that changed, or whose permissions or topic permissions changed
  * @param hasParameters whether vhost or global parameters, limits, pauses or the internal state changed
@@ -26,6 +28,7 @@ public record DefinitionsDelta(
         List<ExchangeDefinition> exchangesDeleted,
         List<QueueDefinition> queuesDeclared,
         List<QueueDefinition> queuesDeleted,
+        List<QueueName> queuesUpdated,
         List<BindingDefinition> bindingsAdded,
         List<BindingDefinition> bindingsRemoved,
         Set<VhostName> policies,
@@ -40,7 +43,7 @@ public record DefinitionsDelta(
     private static DefinitionsDelta of(boolean isReload) {
         return new DefinitionsDelta(
                 isReload, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-                Set.of(), Set.of(), false);
+                List.of(), Set.of(), Set.of(), false);
     }
 
     /** Combines the effects of several changes. */
@@ -59,6 +62,7 @@ public record DefinitionsDelta(
                 concat(deltas, DefinitionsDelta::exchangesDeleted),
                 concat(deltas, DefinitionsDelta::queuesDeclared),
                 concat(deltas, DefinitionsDelta::queuesDeleted),
+                concat(deltas, DefinitionsDelta::queuesUpdated),
                 concat(deltas, DefinitionsDelta::bindingsAdded),
                 concat(deltas, DefinitionsDelta::bindingsRemoved),
                 Set.copyOf(concat(deltas, DefinitionsDelta::policies)),

@@ -64,6 +64,7 @@ final class ImageEdit {
     private final List<ExchangeDefinition> exchangesDeleted = new ArrayList<>();
     private final List<QueueDefinition> queuesDeclared = new ArrayList<>();
     private final List<QueueDefinition> queuesDeleted = new ArrayList<>();
+    private final List<QueueName> queuesUpdated = new ArrayList<>();
     private final List<BindingDefinition> bindingsAdded = new ArrayList<>();
     private final List<BindingDefinition> bindingsRemoved = new ArrayList<>();
     /** Auto-delete exchanges that lost their last binding. Queued, because recursion could overflow the stack. */
@@ -114,6 +115,7 @@ final class ImageEdit {
                 List.copyOf(exchangesDeleted),
                 List.copyOf(queuesDeclared),
                 List.copyOf(queuesDeleted),
+                List.copyOf(queuesUpdated),
                 List.copyOf(bindingsAdded),
                 List.copyOf(bindingsRemoved),
                 Set.copyOf(policiesChanged),
@@ -240,6 +242,11 @@ final class ImageEdit {
             owners = owners.plus(queue.name(), owner);
         }
         queuesDeclared.add(queue);
+    }
+
+    void updateQueue(QueueDefinition queue) {
+        queues = plus(queues, queue.name().vhost(), queue.name().value(), queue);
+        queuesUpdated.add(queue.name());
     }
 
     /** Deletes a queue, its bindings, and auto-delete exchanges left unbound. Returns false if it does not exist. */

@@ -9,14 +9,17 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import io.leveret.node.broker.definitions.DefinitionChange.DeclareQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteExchange;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and applies changes to exchanges, queues and bindings. */
@@ -137,6 +140,29 @@ final class TopologyRules {
 
     static Outcome deleteQueueIfOwner(ImageEdit edit, QueueName name, @Nullable QueueOwner owner) {
         return Objects.equals(edit.owners.get(name), owner) ? deleteQueue(edit, name) : queueNotFound(name);
+    }
+
+    static Outcome setExpiry(ImageEdit edit, QueueName name, long millis) {
+        QueueDefinition queue = edit.queue(name);
+        if (queue == null || queue.kind().isInternal()) {
+            return queueNotFound(name);
+        }
+        Map<String, Object> arguments = new TreeMap<>(queue.arguments());
+        if (millis == Long.MAX_VALUE) {
+            arguments.remove(PolicyKey.EXPIRES.argument());
+        } else {
+            arguments.put(PolicyKey.EXPIRES.argument(), millis);
+        }
+        if (arguments.equals(queue.arguments())) {
+            return Outcome.UNCHANGED;
+        }
+        edit.updateQueue(new QueueDefinition(
+                name,
+                queue.isDurable(),
+                queue.isExclusive(),
+                queue.isAutoDelete(),
+                Collections.unmodifiableMap(arguments)));
+        return Outcome.UPDATED;
     }
 
     /** Pauses a queue, or resumes it if {@code pause} is null. */

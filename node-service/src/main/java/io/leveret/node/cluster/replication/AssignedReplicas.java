@@ -80,6 +80,7 @@ final class AssignedReplicas {
             configureRoles(image);
             image.definitions().queuesPausedDifferently(configured).forEach(queue -> configure(queue, image));
         }
+        delta.definitions().queuesUpdated().forEach(queue -> configure(queue, image));
         if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodeCount)) {
             reload(delta, image);
             return;

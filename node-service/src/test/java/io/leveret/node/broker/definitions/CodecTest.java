@@ -127,7 +127,12 @@ class CodecTest {
     @Test
     void everyKindOfChangeIsDecodedAsItWasEncoded() {
         List<Class<?>> kinds = new ArrayList<>();
-        for (DefinitionChange change : Stream.of(changes(), PAUSES, CONDITIONAL_CHANGES, DIAGNOSIS_CHANGES)
+        for (DefinitionChange change : Stream.of(
+                        changes(),
+                        PAUSES,
+                        CONDITIONAL_CHANGES,
+                        DIAGNOSIS_CHANGES,
+                        List.<DefinitionChange>of(new DefinitionChange.SetQueueExpiry(Q, 1)))
                 .flatMap(List::stream)
                 .toList()) {
             byte[] bytes = encoded(change);
