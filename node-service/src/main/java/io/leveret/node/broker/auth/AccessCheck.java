@@ -9,9 +9,16 @@ import java.util.Locale;
  * @param name the name of the queue or exchange; the default exchange is {@code amq.default}
  * @param permission ignored for a vhost check
  * @param peerHost the client's IP address, for a vhost check
+ * @param clientId the MQTT client id; empty for other protocols
  */
 public record AccessCheck(
-        Kind kind, VhostName vhost, String name, Permission permission, String routingKey, String peerHost) {
+        Kind kind,
+        VhostName vhost,
+        String name,
+        Permission permission,
+        String routingKey,
+        String peerHost,
+        String clientId) {
 
     /** The default exchange's name in permission checks. Its real name is empty, and would match an empty pattern. */
     private static final String DEFAULT_EXCHANGE = "amq.default";
@@ -30,16 +37,20 @@ public record AccessCheck(
     }
 
     public static AccessCheck vhost(VhostName vhost, String peerHost) {
-        return new AccessCheck(Kind.VHOST, vhost, "", Permission.READ, "", peerHost);
+        return new AccessCheck(Kind.VHOST, vhost, "", Permission.READ, "", peerHost, "");
     }
 
     public static AccessCheck resource(Kind kind, VhostName vhost, String name, Permission permission) {
         String resourceName = kind == Kind.EXCHANGE && name.isEmpty() ? DEFAULT_EXCHANGE : name;
-        return new AccessCheck(kind, vhost, resourceName, permission, "", "");
+        return new AccessCheck(kind, vhost, resourceName, permission, "", "", "");
     }
 
     public static AccessCheck topic(VhostName vhost, String exchange, Permission permission, String routingKey) {
-        return new AccessCheck(Kind.TOPIC, vhost, exchange, permission, routingKey, "");
+        return new AccessCheck(Kind.TOPIC, vhost, exchange, permission, routingKey, "", "");
+    }
+
+    public AccessCheck withClientId(String id) {
+        return id.equals(clientId) ? this : new AccessCheck(kind, vhost, name, permission, routingKey, peerHost, id);
     }
 
     /** Describes the checked resource, for use in an "access refused" message. */

@@ -185,6 +185,11 @@ public final class Authenticator implements AutoCloseable {
 
     /** Returns the permission checker for one connection or request. Throws like {@link #authorizerFor}. */
     public PermissionChecker checkerFor(Login login) {
+        return checkerFor(login, "");
+    }
+
+    /** Returns a checker that passes an MQTT client id to the backend with each check. */
+    public PermissionChecker checkerFor(Login login, String clientId) {
         Authorizer authorizer = authorizerFor(login);
         ResilientAuthBackend backend = externalBackends.get(login.link().authz());
         AccessDecisionCache cache = backend == null
@@ -194,7 +199,8 @@ public final class Authenticator implements AutoCloseable {
                                 login.account(), authorizer, check, isAwaited, ResilientAuthBackend.NO_NOTES),
                         rechecks,
                         clock);
-        return PermissionChecker.of(permissions, new Subject(login, authorizer, cache, () -> isExpired(login)));
+        return PermissionChecker.of(
+                permissions, new Subject(login, authorizer, cache, () -> isExpired(login), clientId));
     }
 
     public boolean isExpired(Login login) {

@@ -35,12 +35,18 @@ public final class LoginChain {
     /**
      * @param password null if the client was authenticated by its certificate
      * @param vhost the existing vhost that the client has named with its credentials, or null
+     * @param clientId the MQTT client id; empty for other protocols
      */
     public record Attempt(
             String user,
             byte @Nullable [] password,
             InetAddress address,
-            @Nullable VhostName vhost) {
+            @Nullable VhostName vhost,
+            String clientId) {
+        public Attempt(String user, byte @Nullable [] password, InetAddress address, @Nullable VhostName vhost) {
+            this(user, password, address, vhost, "");
+        }
+
         public Attempt(String user, byte @Nullable [] password, InetAddress address) {
             this(user, password, address, null);
         }
@@ -113,7 +119,9 @@ public final class LoginChain {
             }
         }
         return backends.apply(backend)
-                .logIn(new LoginRequest(attempt.user(), attempt.password(), attempt.vhost(), true), notes)
+                .logIn(
+                        new LoginRequest(attempt.user(), attempt.password(), attempt.vhost(), true, attempt.clientId()),
+                        notes)
                 .thenApply(result -> result instanceof LoginResult.Accepted accepted
                                 && violatesLoopback(
                                         backend, accepted.account().name().value())
@@ -133,7 +141,8 @@ public final class LoginChain {
 
     private CompletionStage<Verdict> authorize(ChainLink link, Account authn) {
         AuthBackend backend = backends.apply(link.authz());
-        LoginRequest request = new LoginRequest(authn.name().value(), attempt.password(), attempt.vhost(), false);
+        LoginRequest request =
+                new LoginRequest(authn.name().value(), attempt.password(), attempt.vhost(), false, attempt.clientId());
         return runStep(link.authz(), false, notes -> backend.logIn(request, notes))
                 .thenCompose(result -> completeWith(
                         result instanceof LoginResult.Accepted accepted

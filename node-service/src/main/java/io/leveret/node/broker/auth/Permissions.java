@@ -58,14 +58,47 @@ public final class Permissions {
 
     /** Returns an authorizer for an internal user, which always reflects the current permissions. */
     Authorizer authorizerFor(UserName user) {
-        return check -> switch (check.kind()) {
-            case VHOST -> hasVhostAccess(user, check.vhost());
-            case QUEUE, EXCHANGE -> allows(user, check.vhost(), check.permission(), check.name());
-            case TOPIC ->
-                allowsTopic(
-                        user, check.permission(), new ExchangeName(check.vhost(), check.name()), check.routingKey());
-        };
+        return new InternalAuthorizer(user);
     }
+
+    private final class InternalAuthorizer implements Authorizer {
+        private final UserName user;
+        /** Patterns with a client id are cached per connection, because any number of devices may share a user. */
+        private volatile @Nullable ClientTopic clientTopic;
+
+        InternalAuthorizer(UserName user) {
+            this.user = user;
+        }
+
+        @Override
+        public Boolean checkLocally(AccessCheck check) {
+            return switch (check.kind()) {
+                case VHOST -> hasVhostAccess(user, check.vhost());
+                case QUEUE, EXCHANGE -> allows(user, check.vhost(), check.permission(), check.name());
+                case TOPIC -> allowsKey(check);
+            };
+        }
+
+        private boolean allowsKey(AccessCheck check) {
+            TopicPermissionDefinition topic = check.clientId().isEmpty()
+                    ? null
+                    : definitions.image().topicPermission(user, check.vhost(), check.name());
+            if (topic == null
+                    || !(topic.write().contains(TopicPattern.CLIENT_ID)
+                            || topic.read().contains(TopicPattern.CLIENT_ID))) {
+                return allowsTopic(
+                        user, check.permission(), new ExchangeName(check.vhost(), check.name()), check.routingKey());
+            }
+            ClientTopic cached = clientTopic;
+            if (cached == null || !cached.topic.equals(topic) || !cached.clientId.equals(check.clientId())) {
+                cached = new ClientTopic(topic, check.clientId(), new CompiledTopic(topic, check.clientId()));
+                clientTopic = cached;
+            }
+            return cached.compiled.allows(check.permission(), check.routingKey());
+        }
+    }
+
+    private record ClientTopic(TopicPermissionDefinition topic, String clientId, CompiledTopic compiled) {}
 
     /** Returns whether any permissions are defined for the user in the vhost. */
     public boolean hasVhostAccess(UserName user, VhostName vhost) {
@@ -103,9 +136,9 @@ public final class Permissions {
             if (topicCache.size() >= MAX_CACHED_PERMISSIONS) {
                 topicCache.clear();
             }
-            compiled = topicCache.computeIfAbsent(topic, CompiledTopic::new);
+            compiled = topicCache.computeIfAbsent(topic, key -> new CompiledTopic(key, ""));
         }
-        return matches(permission == Permission.WRITE ? compiled.write() : compiled.read(), routingKey);
+        return compiled.allows(permission, routingKey);
     }
 
     private boolean allows(UserName user, VhostName vhost, Permission permission, String name) {
@@ -164,12 +197,17 @@ public final class Permissions {
     /** A topic permission with compiled patterns. It has no cache, because there may be any number of routing keys. */
     private record CompiledTopic(
             @Nullable BoundedPattern write, @Nullable BoundedPattern read) {
-        CompiledTopic(TopicPermissionDefinition topic) {
-            this(expandAndCompile(topic, topic.write()), expandAndCompile(topic, topic.read()));
+        CompiledTopic(TopicPermissionDefinition topic, String clientId) {
+            this(expandAndCompile(topic, topic.write(), clientId), expandAndCompile(topic, topic.read(), clientId));
         }
 
-        private static @Nullable BoundedPattern expandAndCompile(TopicPermissionDefinition topic, String pattern) {
-            return compile(TopicPattern.expand(pattern, topic.user(), topic.vhost()));
+        boolean allows(Permission permission, String key) {
+            return matches(permission == Permission.WRITE ? write : read, key);
+        }
+
+        private static @Nullable BoundedPattern expandAndCompile(
+                TopicPermissionDefinition topic, String pattern, String clientId) {
+            return compile(TopicPattern.expand(pattern, topic.user(), topic.vhost(), clientId));
         }
     }
 

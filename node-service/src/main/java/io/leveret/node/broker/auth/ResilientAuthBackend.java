@@ -55,7 +55,8 @@ public final class ResilientAuthBackend implements AuthBackend {
             boolean isAuthentication,
             String userDigest,
             String passwordDigest,
-            @Nullable VhostName vhost) {}
+            @Nullable VhostName vhost,
+            String clientId) {}
 
     private record CheckKey(Account account, AccessCheck check) {}
 
@@ -127,7 +128,8 @@ public final class ResilientAuthBackend implements AuthBackend {
                 login.isAuthentication(),
                 ControlSignature.digest(login.user().getBytes(StandardCharsets.UTF_8)),
                 password == null ? "" : ControlSignature.digest(password),
-                login.vhost());
+                login.vhost(),
+                login.clientId());
         return request(logins, key, notes, () -> backend.logIn(login, notes));
     }
 
@@ -139,7 +141,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     CompletionStage<AccessResult> checkAccess(
             Account account, Authorizer authorizer, AccessCheck check, boolean isAwaited, Consumer<String> notes) {
         AccessCheck normalized = check.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
-                ? AccessCheck.vhost(check.vhost(), "")
+                ? AccessCheck.vhost(check.vhost(), "").withClientId(check.clientId())
                 : check;
         return request(
                 checks,

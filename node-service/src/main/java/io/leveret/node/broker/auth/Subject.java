@@ -10,9 +10,14 @@ import org.jspecify.annotations.Nullable;
  * The principal whose permissions are checked: a logged-in user, or the user who created a shovel or federation link.
  * Thread-safe. The cache is null if the authorizer never needs a server.
  */
-record Subject(Login login, Authorizer authorizer, @Nullable AccessDecisionCache cache, BooleanSupplier isExpired) {
+record Subject(
+        Login login,
+        Authorizer authorizer,
+        @Nullable AccessDecisionCache cache,
+        BooleanSupplier isExpired,
+        String clientId) {
     static Subject ofInternalUser(Permissions permissions, UserName user) {
-        return new Subject(new Login(user), permissions.authorizerFor(user), null, () -> false);
+        return new Subject(new Login(user), permissions.authorizerFor(user), null, () -> false, "");
     }
 
     static Subject ofCreator(Permissions permissions, Creator creator) {
@@ -30,16 +35,19 @@ record Subject(Login login, Authorizer authorizer, @Nullable AccessDecisionCache
                         ? permissions.authorizerFor(creator.name())
                         : new StoredGrantAuthorizer(grant),
                 null,
-                () -> false);
+                () -> false,
+                "");
     }
 
     /** Returns the decision, or throws like {@link AccessDecisionCache#allows}. */
-    boolean allows(AccessCheck check) {
+    boolean allows(AccessCheck requested) {
+        AccessCheck check = requested.withClientId(clientId);
         Boolean decision = authorizer.checkLocally(check);
         return decision == null ? cache != null && cache.allows(check) : decision;
     }
 
-    void prefetch(AccessCheck check) {
+    void prefetch(AccessCheck requested) {
+        AccessCheck check = requested.withClientId(clientId);
         if (cache != null && authorizer.checkLocally(check) == null) {
             cache.prefetch(check);
         }

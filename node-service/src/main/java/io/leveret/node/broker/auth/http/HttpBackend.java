@@ -94,6 +94,9 @@ public final class HttpBackend implements AuthBackend {
         if (vhost != null) {
             form.add("vhost", vhost.value());
         }
+        if (!login.clientId().isEmpty()) {
+            form.add("client_id", login.clientId());
+        }
         return send(settings.user(), form).thenApply(response -> {
             if (LOGIN_REFUSED_STATUSES.contains(response.status())) {
                 return new LoginResult.Refused(settings.user() + " returned HTTP " + response.status());
@@ -171,6 +174,9 @@ public final class HttpBackend implements AuthBackend {
             form.add("routing_key", check.routingKey())
                     .add("variable_map.username", user)
                     .add("variable_map.vhost", vhost);
+        }
+        if (!check.clientId().isEmpty()) {
+            form.add(check.kind() == AccessCheck.Kind.TOPIC ? "variable_map.client_id" : "client_id", check.clientId());
         }
         return form;
     }

@@ -14,7 +14,7 @@ enum Variable {
     NAME("name"),
     PERMISSION("permission"),
     ROUTING_KEY("routing_key"),
-    /** The two client id variables are always unset, because RabbitMQ sets them only for MQTT. */
+    /** The two client id variables are set only in the access checks of MQTT clients. */
     CLIENT_ID("client_id"),
     TOPIC_CLIENT_ID("variable_map.client_id");
 

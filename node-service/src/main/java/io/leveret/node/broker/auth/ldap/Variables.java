@@ -54,6 +54,7 @@ record Variables(String user, @Nullable String dn, @Nullable AccessCheck accessC
             case PERMISSION -> isResource ? check.permission().lowerCaseName() : null;
             case NAME -> isResource && !isAnyName ? check.name() : null;
             case ROUTING_KEY -> isTopic && !isAnyName ? check.routingKey() : null;
+            case CLIENT_ID, TOPIC_CLIENT_ID -> check.clientId().isEmpty() ? null : check.clientId();
             default -> null;
         };
     }
