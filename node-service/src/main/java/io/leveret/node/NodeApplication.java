@@ -6,6 +6,7 @@ import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
+import io.leveret.node.config.MqttSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PortAssigner;
 import io.leveret.node.config.StompSettings;
@@ -20,7 +21,9 @@ import io.leveret.node.server.lifecycle.AdminPort;
 import java.io.File;
 import java.io.IOException;
 import java.security.Security;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.system.ApplicationPid;
@@ -55,7 +58,7 @@ public final class NodeApplication {
         NodeConfig config;
         try {
             NodeHost host = NodeHost.select(System.getenv());
-            settings = RabbitMqSettings.read(System.getenv(), host.name(), StompSettings::validate);
+            settings = RabbitMqSettings.read(System.getenv(), host.name(), NodeApplication::validateProtocols);
             NodeLog.configure(
                     settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
                     settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));
@@ -88,6 +91,11 @@ public final class NodeApplication {
         }
         // Testcontainers and scripts wait for this RabbitMQ log message.
         LOG.info("Server startup complete");
+    }
+
+    private static List<String> validateProtocols(Map<String, String> variables) {
+        return Stream.concat(StompSettings.validate(variables).stream(), MqttSettings.validate(variables).stream())
+                .toList();
     }
 
     /** Waits for the admin server, so that the HTTP API is up when startup is logged as complete, as in RabbitMQ. */

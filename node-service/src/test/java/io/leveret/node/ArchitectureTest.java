@@ -46,6 +46,7 @@ class ArchitectureTest {
                             "amqp.server",
                             "clients",
                             "clients.websocket",
+                            "mqtt",
                             "stomp",
                             "cluster.peer",
                             "control.http")),

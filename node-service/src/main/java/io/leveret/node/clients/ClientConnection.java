@@ -112,6 +112,9 @@ public abstract class ClientConnection implements ClientLogin.Client {
 
     final void onBytesReceived(ByteBuf in, int newBytes) {
         receivedBytes += newBytes;
+        if (timeout instanceof IdleTimeout idle) {
+            idle.restart();
+        }
         decode(in);
         window.syncWithPool();
         readCoalescer.afterRead(newBytes);
@@ -183,6 +186,14 @@ public abstract class ClientConnection implements ClientLogin.Client {
     protected final void setTimeout(Runnable onTimeout, long nanos) {
         cancelTimeout();
         timeout = executor.schedule(onTimeout, nanos);
+    }
+
+    /** Replaces the current timeout with one that restarts whenever the client sends anything. 0 disables it. */
+    protected final void setIdleTimeout(Runnable onTimeout, long nanos) {
+        cancelTimeout();
+        if (nanos > 0) {
+            timeout = new IdleTimeout(readingGate, context().clock(), onTimeout, nanos);
+        }
     }
 
     /** Replaces the current timeout with one that is extended while buffered publishes are being processed. */

@@ -51,6 +51,7 @@ public final class ClientLogin {
     private final LoginDelay loginDelay;
     private Cancellable expiryTimer = () -> {};
     private @Nullable String clientName;
+    private String clientId = "";
     private boolean isReleased;
 
     public enum Rejection {
@@ -58,7 +59,9 @@ public final class ClientLogin {
         NODE_CLOSED,
         /** The login could not be checked, because too many are pending or the backend is down. */
         OVERLOADED,
+        UNKNOWN_VHOST,
         NOT_ALLOWED,
+        LIMIT_REACHED,
         INTERNAL_ERROR
     }
 
@@ -73,6 +76,10 @@ public final class ClientLogin {
 
         /** Cancels the login timeout, so that it cannot cut a delayed response short. */
         void cancelTimeout();
+
+        default void onTokenExpired(String reason) {
+            forceClose(reason);
+        }
     }
 
     ClientLogin(ClientServer server, Client client) {
@@ -96,9 +103,23 @@ public final class ClientLogin {
      * invalid credentials, which the protocol reports through {@link LoginDelay}.
      */
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
+        logIn(mechanism, user, password, null, "", onResult);
+    }
+
+    /** Logs in a client that names its vhost with its credentials. Only MQTT has a client id; otherwise it is empty. */
+    public void logIn(
+            String mechanism,
+            String user,
+            byte @Nullable [] password,
+            @Nullable String vhost,
+            String clientId,
+            Consumer<@Nullable Login> onResult) {
+        this.clientId = clientId;
         Authenticator authenticator = services.authenticator();
         await(
-                authenticator.logIn(user, password, address),
+                authenticator.logIn(
+                        new LoginChain.Attempt(user, password, address, authenticator.findVhost(vhost), clientId),
+                        link -> true),
                 login -> {
                     String name = login == null ? user : login.user().value();
                     authenticator
@@ -147,7 +168,7 @@ public final class ClientLogin {
                         : services.vhosts().lookUp(new VhostName(vhostName)),
                 vhost -> {
                     if (vhost == null) {
-                        client.refuse(Rejection.NOT_ALLOWED, "vhost " + vhostName + " not found");
+                        client.refuse(Rejection.UNKNOWN_VHOST, "vhost " + vhostName + " not found");
                         return;
                     }
                     PermissionChecker checker = checkerFor(login);
@@ -168,13 +189,15 @@ public final class ClientLogin {
     private PermissionChecker checkerFor(Login login) {
         Authenticator authenticator = services.authenticator();
         if (authenticator.expiryGrace() != null || login.link().authz().equals(AuthBackend.OAUTH2)) {
-            return authenticator.checkerFor(login);
+            return authenticator.checkerFor(login, clientId);
         }
         Account account = login.account();
-        return authenticator.checkerFor(new Login(
-                login.link(),
-                new Account(account.name(), account.tags(), Account.NEVER, account.state()),
-                login.peerHost()));
+        return authenticator.checkerFor(
+                new Login(
+                        login.link(),
+                        new Account(account.name(), account.tags(), Account.NEVER, account.state()),
+                        login.peerHost()),
+                clientId);
     }
 
     private void checkAccess(PermissionChecker checker, VirtualHost vhost, Runnable onResult) {
@@ -200,7 +223,7 @@ public final class ClientLogin {
                     if (refusal == null) {
                         onResult.accept(vhost);
                     } else {
-                        client.refuse(Rejection.NOT_ALLOWED, refusal);
+                        client.refuse(Rejection.LIMIT_REACHED, refusal);
                     }
                 },
                 client::onLoginError);
@@ -254,7 +277,7 @@ public final class ClientLogin {
             long expiresAt = login.account().expiresAtMillis();
             long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), MAX_EXPIRY_MILLIS);
             expiryTimer = executor.schedule(
-                    () -> client.forceClose(
+                    () -> client.onTokenExpired(
                             "the token of user '" + login.user() + "' expired at " + Instant.ofEpochMilli(expiresAt)
                                     + ". Reconnect with a new token, or in AMQP renew it with update-secret"),
                     grace.plusMillis(millis).toNanos());

@@ -85,6 +85,12 @@ public final class PublishWindow {
         return charge;
     }
 
+    /** Adds a copy of a publish for a destination that is not in its route. */
+    public void addCopy(Charge charge) {
+        workBytes += charge.messageBytes();
+        charge.addCopy();
+    }
+
     /** Removes one copy of a publish after one of its queues has responded. */
     public void removeCopy(Charge charge) {
         workBytes -= charge.messageBytes();

@@ -28,10 +28,12 @@ public record AmqpSettings(
     private static final String MECHANISMS = "LEVERET_AUTH_MECHANISMS";
     private static final String LOCATOR = "LEVERET_QUEUE_MASTER_LOCATOR";
     private static final String PROXY_PROTOCOL = "LEVERET_PROXY_PROTOCOL";
-    static final String STOMP_PROXY_PROTOCOL = "LEVERET_STOMP_PROXY_PROTOCOL";
-    static final String WEB_STOMP_PROXY_PROTOCOL = "LEVERET_WEB_STOMP_PROXY_PROTOCOL";
-    private static final List<String> PROXY_FLAGS =
-            List.of(PROXY_PROTOCOL, STOMP_PROXY_PROTOCOL, WEB_STOMP_PROXY_PROTOCOL);
+    private static final List<String> PROXY_FLAGS = List.of(
+            PROXY_PROTOCOL,
+            "LEVERET_STOMP_PROXY_PROTOCOL",
+            "LEVERET_WEB_STOMP_PROXY_PROTOCOL",
+            "LEVERET_MQTT_PROXY_PROTOCOL",
+            "LEVERET_WEB_MQTT_PROXY_PROTOCOL");
     private static final String PROXIES = "LEVERET_TRUSTED_PROXIES";
     private static final Set<String> LOCATORS = Set.of("client-local", "min-masters", "random");
     private static final int DEFAULT_HEARTBEAT_SECONDS = 60;

@@ -25,19 +25,36 @@ public record ClientListener(
             add(listeners, "amqp/ssl", tls.listeners(), tls.files());
         }
         StompSettings.Plain stomp = config.stomp().plain();
-        if (stomp != null) {
-            add(listeners, "stomp", stomp.listeners(), null);
-            add(listeners, "stomp/ssl", stomp.tlsListeners(), tls == null ? null : tls.files());
-        }
-        StompSettings.Web web = config.stomp().web();
-        if (web != null) {
-            add(listeners, "http/web-stomp", web.listeners(), null);
-            TlsSettings webTls = web.tls();
-            if (webTls != null) {
-                add(listeners, "https/web-stomp", webTls.listeners(), webTls.files());
-            }
+        addProtocol(
+                listeners,
+                "stomp",
+                stomp == null ? null : stomp.ports(),
+                tls,
+                config.stomp().web());
+        MqttSettings mqtt = config.mqtt();
+        if (mqtt != null) {
+            addProtocol(listeners, "mqtt", mqtt.plain(), tls, mqtt.web());
         }
         return listeners;
+    }
+
+    private static void addProtocol(
+            List<ClientListener> listeners,
+            String name,
+            @Nullable SocketListeners plain,
+            @Nullable TlsSettings nodeTls,
+            @Nullable WebListeners web) {
+        if (plain != null) {
+            add(listeners, name, plain.listeners(), null);
+            add(listeners, name + "/ssl", plain.tlsListeners(), nodeTls == null ? null : nodeTls.files());
+        }
+        if (web != null) {
+            add(listeners, "http/web-" + name, web.listeners(), null);
+            TlsSettings webTls = web.tls();
+            if (webTls != null) {
+                add(listeners, "https/web-" + name, webTls.listeners(), webTls.files());
+            }
+        }
     }
 
     private static void add(

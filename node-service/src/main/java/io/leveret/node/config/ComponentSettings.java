@@ -3,7 +3,10 @@ package io.leveret.node.config;
 import io.leveret.model.Digests;
 import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.membership.Member;
@@ -17,6 +20,8 @@ import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.SecretRotation;
 import io.leveret.node.cluster.replication.context.ReplicationSettings;
+import io.leveret.node.mqtt.MqttProtocol;
+import io.leveret.node.mqtt.MqttServices;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.stomp.StompConfig;
@@ -103,31 +108,68 @@ public record ComponentSettings(
         List<ClientProtocol> protocols = new ArrayList<>();
         StompSettings.Plain plain = settings.plain();
         if (plain != null) {
-            TlsSettings nodeTls = config.tls();
             protocols.add(new StompProtocol(
                     common,
-                    plain.listeners(),
-                    nodeTls == null || tls == null
-                            ? null
-                            : nodeTls.listenerConfig(plain.tlsListeners(), tls, handshakePool),
-                    plain.proxies(),
+                    plain.ports().listeners(),
+                    listenerTls(plain.ports(), handshakePool),
+                    plain.ports().proxies(),
                     plain.maxFrameBytes(),
                     plain.isImplicitConnect(),
                     plain.isCertificateLogin()));
         }
-        StompSettings.Web web = settings.web();
+        WebListeners web = settings.web();
         if (web != null) {
-            TlsSettings webTls = web.tls();
+
             protocols.add(new WebStompProtocol(
-                    common,
+                    common, web.listeners(), listenerTls(web, handshakePool, tlsLoader), web.proxies(), web.sockets()));
+        }
+        return protocols;
+    }
+
+    /** Returns the enabled MQTT protocols. {@code tlsLoader} loads and watches the Web MQTT certificate. */
+    public List<ClientProtocol> mqtt(
+            SessionStore sessions,
+            Definitions definitions,
+            WorkerPool handshakePool,
+            Function<TlsFiles, TlsMaterial> tlsLoader) {
+        MqttSettings settings = config.mqtt();
+        if (settings == null) {
+            return List.of();
+        }
+        MqttServices services = new MqttServices(
+                settings.config(),
+                sessions,
+                definitions,
+                config.consumerTimeout().toMillis());
+        List<ClientProtocol> protocols = new ArrayList<>();
+        SocketListeners plain = settings.plain();
+        if (plain != null) {
+            protocols.add(new MqttProtocol(
+                    services, plain.listeners(), listenerTls(plain, handshakePool), plain.proxies(), null));
+        }
+        WebListeners web = settings.web();
+        if (web != null) {
+            protocols.add(new MqttProtocol(
+                    services,
                     web.listeners(),
-                    webTls == null
-                            ? null
-                            : webTls.listenerConfig(webTls.listeners(), tlsLoader.apply(webTls.files()), handshakePool),
+                    listenerTls(web, handshakePool, tlsLoader),
                     web.proxies(),
                     web.sockets()));
         }
         return protocols;
+    }
+
+    private @Nullable TlsConfig listenerTls(SocketListeners ports, WorkerPool handshakePool) {
+        TlsSettings nodeTls = config.tls();
+        return nodeTls == null || tls == null ? null : nodeTls.listenerConfig(ports.tlsListeners(), tls, handshakePool);
+    }
+
+    private static @Nullable TlsConfig listenerTls(
+            WebListeners web, WorkerPool handshakePool, Function<TlsFiles, TlsMaterial> tlsLoader) {
+        TlsSettings webTls = web.tls();
+        return webTls == null
+                ? null
+                : webTls.listenerConfig(webTls.listeners(), tlsLoader.apply(webTls.files()), handshakePool);
     }
 
     /** Returns the Raft settings. {@code dataDir} differs from the configured directory if the node has a standby. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the failure domain of this node, or null
  * @param isSafeMode whether the node only holds the metadata, so that an operator can remove a definition
  * @param isSecretChanged whether the data may have been written under a different cluster secret
+ * @param mqtt null if MQTT and Web MQTT are disabled
  * @param clusterAddress the private address that peer links, Hazelcast, Raft and the control API listen on
  * @param consumerTimeout how long a delivery may stay unsettled before its channel is closed; zero disables this
  * @param netTickTime how long a node may be unresponsive before it is considered down
@@ -46,6 +47,7 @@ public record NodeConfig(
         DiscoverySettings discovery,
         AmqpSettings amqp,
         StompSettings stomp,
+        @Nullable MqttSettings mqtt,
         List<MetricsEndpoint> metrics,
         ListenAddress clusterAddress,
         Duration netTickTime,
@@ -103,6 +105,7 @@ public record NodeConfig(
                 discovery,
                 AmqpSettings.read(env),
                 StompSettings.read(env),
+                MqttSettings.read(env),
                 MetricsSettings.read(env),
                 clusterAddress(env, isSingle),
                 netTickTime,

@@ -84,7 +84,7 @@ public record TlsSettings(
                 env.listeners(PORT, 5_671),
                 new TlsFiles(chain, key, env.optional(PASSWORD), caFile),
                 clientCertificates(verifyPeer, env.flag(FAIL_IF_NO_PEER_CERT)),
-                loginFrom(env.string(LOGIN_FROM, "distinguished_name")),
+                userNameSource(env),
                 versions(env, VERSIONS),
                 env.flag(CLUSTER),
                 env.flag(REQUIRE));
@@ -132,7 +132,8 @@ public record TlsSettings(
                         new ConfigException(name + ": " + Values.invalid("TLS version", value, "TLSv1.3 or TLSv1.2")));
     }
 
-    private static UserNameSource loginFrom(String value) {
+    static UserNameSource userNameSource(EnvironmentSettings env) {
+        String value = env.string(LOGIN_FROM, "distinguished_name");
         for (UserNameSource source : UserNameSource.values()) {
             if (source.name().toLowerCase(Locale.ROOT).equals(value)) {
                 return source;

@@ -24,6 +24,7 @@ import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.ComponentSettings;
+import io.leveret.node.config.MqttSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.StartupDefinitions;
 import io.leveret.node.journal.FileJournal;
@@ -55,6 +56,7 @@ import io.leveret.node.server.lifecycle.StartupWaiter;
 import io.leveret.node.server.lifecycle.SyncBeforeStop;
 import io.leveret.node.setaside.SetAsideStore;
 import io.leveret.node.tls.TlsFileWatcher;
+import io.leveret.node.tls.TlsFiles;
 import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.upgrade.UnsupportedPatternCheck;
 import java.io.IOException;
@@ -68,6 +70,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,7 +202,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     resources,
                     faultHandler);
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
-            serveStomp(handshakePool);
+            addOptionalProtocols(handshakePool);
             stallHandler = new DiskStallHandler(store, components.alarms);
             if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
                 store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
@@ -212,12 +215,15 @@ final class Broker implements MemberCommands.OpenBroker {
         }
     }
 
-    private void serveStomp(WorkerPool handshakePool) {
-        settings.stomp(
-                        handshakePool,
-                        files -> register(new TlsFileWatcher(files, faultHandler))
-                                .material())
-                .forEach(components.clients::addProtocol);
+    private void addOptionalProtocols(WorkerPool handshakePool) {
+        Function<TlsFiles, TlsMaterial> tlsLoader =
+                files -> register(new TlsFileWatcher(files, faultHandler)).material();
+        settings.stomp(handshakePool, tlsLoader).forEach(components.clients::addProtocol);
+        settings.mqtt(components.mqtt, store, handshakePool, tlsLoader).forEach(components.clients::addProtocol);
+        MqttSettings mqtt = config.mqtt();
+        if (mqtt != null && !config.isWitness()) {
+            mqtt.anonymousWarning().ifPresent(LOG::warn);
+        }
     }
 
     private RatisMetadataStore newStore() throws IOException {

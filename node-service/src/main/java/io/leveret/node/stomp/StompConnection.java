@@ -205,7 +205,7 @@ final class StompConnection extends ClientConnection
     }
 
     private void authenticate(String user, byte @Nullable [] passcode, String vhostName) {
-        clientLogin.logIn(mechanism, user, passcode, login -> {
+        clientLogin.logIn(mechanism, user, passcode, vhostName, "", login -> {
             if (login == null) {
                 refuseLogin(user, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
             } else {
@@ -230,12 +230,14 @@ final class StompConnection extends ClientConnection
     @Override
     public void refuse(ClientLogin.Rejection kind, String reason) {
         // Many clients put the server's host name in the "host" header, which selects the vhost here.
-        String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
+        String hint = kind == ClientLogin.Rejection.UNKNOWN_VHOST ? ". The header 'host' names the virtual host" : "";
         close(
-                kind == ClientLogin.Rejection.NOT_ALLOWED
-                        ? StompException.fatal(BAD_CONNECT, "Virtual host '" + requestedVhost + "' access denied")
-                                .withReason(reason + hint)
-                        : StompException.fatal(BAD_CONNECT, reason));
+                switch (kind) {
+                    case UNKNOWN_VHOST, NOT_ALLOWED, LIMIT_REACHED ->
+                        StompException.fatal(BAD_CONNECT, "Virtual host '" + requestedVhost + "' access denied")
+                                .withReason(reason + hint);
+                    default -> StompException.fatal(BAD_CONNECT, reason);
+                });
     }
 
     @Override

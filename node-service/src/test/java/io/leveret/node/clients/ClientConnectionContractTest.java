@@ -1,9 +1,14 @@
 package io.leveret.node.clients;
 
+import com.rabbitmq.client.AMQP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.Networks;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.LoggedLines;
 import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.amqp.server.MemoryBroker;
@@ -15,13 +20,23 @@ import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.broker.auth.LoginThrottle;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.ClientSession;
+import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.clients.websocket.WebSocketConfig;
+import io.leveret.node.mqtt.MqttConfig;
+import io.leveret.node.mqtt.MqttProtocol;
+import io.leveret.node.mqtt.MqttServices;
 import io.leveret.node.stomp.StompConfig;
 import io.leveret.node.stomp.StompProtocol;
 import io.leveret.node.stomp.WebStompProtocol;
 import io.leveret.testing.FreePorts;
+import io.leveret.testing.MqttClient;
+import io.leveret.testing.MqttPacket;
+import io.leveret.testing.MqttProperty;
 import io.leveret.testing.StompClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,6 +49,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +62,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClientConnectionContractTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int MAX_CONNECTIONS = 2;
+    /** The queue of the shared subscription that MQTT clients use. */
+    private static final String MQTT_QUEUE = "mqtt-shared-g/q";
+
     private static final String QUEUE = "q";
     /** The PROXY protocol header with which a proxy connects on its own behalf. */
     private static final String LOCAL_PROXY_HEADER = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
@@ -66,7 +86,11 @@ class ClientConnectionContractTest {
         STOMP("STOMP 1.2", false),
         STOMP_TLS("STOMP 1.2", true),
         WEB_STOMP("Web STOMP 1.2", false),
-        WEB_STOMP_TLS("Web STOMP 1.2", true);
+        WEB_STOMP_TLS("Web STOMP 1.2", true),
+        MQTT("MQTT 5-0", false),
+        MQTT_TLS("MQTT 5-0", true),
+        WEB_MQTT("Web MQTT 5-0", false),
+        WEB_MQTT_TLS("Web MQTT 5-0", true);
 
         final String protocol;
         final boolean usesTls;
@@ -78,6 +102,10 @@ class ClientConnectionContractTest {
 
         boolean isAmqp() {
             return protocol.startsWith("AMQP");
+        }
+
+        boolean isMqtt() {
+            return protocol.contains("MQTT");
         }
 
         boolean isWebSocket() {
@@ -93,7 +121,8 @@ class ClientConnectionContractTest {
 
         client.expectHeartbeat();
 
-        assertThat(client.awaitClose()).startsWith(on.isAmqp() ? "end" : "Missed heartbeats");
+        assertThat(client.awaitClose())
+                .startsWith(on.isAmqp() ? "end" : on.isMqtt() ? "DISCONNECT 8d" : "Missed heartbeats");
     }
 
     @ParameterizedTest
@@ -109,7 +138,8 @@ class ClientConnectionContractTest {
 
         wrong.logIn("wrong", 0);
 
-        assertThat(wrong.awaitClose()).startsWith(on.isAmqp() ? "connection.close 403" : "Bad CONNECT");
+        assertThat(wrong.awaitClose())
+                .startsWith(on.isAmqp() ? "connection.close 403" : on.isMqtt() ? "CONNACK 86" : "Bad CONNECT");
         long end = System.nanoTime();
         assertThat(throttle.delayNanos("guest", LOOPBACK, end)).isPositive().isLessThanOrEqualTo(end - start);
         await().until(() -> throttle.delayedCount() == 0);
@@ -322,6 +352,8 @@ class ClientConnectionContractTest {
                 .withProxies(proxies);
         if (on.isAmqp()) {
             broker = new MemoryBroker(2, on.usesTls ? 0 : port, defaults -> settings.withTls(tlsConfig));
+        } else if (on.isMqtt()) {
+            startMqtt(settings, tlsConfig);
         } else {
             StompConfig config = new StompConfig(null, null, "/", "amq.topic", true, Duration.ofMinutes(1), 0);
             List<InetSocketAddress> plain = on.usesTls ? List.of() : List.of(new InetSocketAddress(LOOPBACK, port));
@@ -338,6 +370,31 @@ class ClientConnectionContractTest {
         registry = broker.server.connections();
     }
 
+    private void startMqtt(ListenerSettings settings, TlsConfig tlsConfig) {
+        MqttConfig config = new MqttConfig(
+                null, false, "/", "amq.topic", 0, 10, 0, Duration.ofMinutes(1), 1 << 20, 1 << 10, false, false, 10, 0);
+        broker = new MemoryBroker(
+                2,
+                0,
+                defaults -> settings,
+                definitions -> List.of(new MqttProtocol(
+                        new MqttServices(
+                                config, (request, executor, onEvicted) -> new UncontestedSession(), definitions, 0),
+                        listener.usesTls ? List.of() : List.of(new InetSocketAddress(LOOPBACK, port)),
+                        tlsConfig,
+                        proxies,
+                        listener.isWebSocket()
+                                ? new WebSocketConfig("/ws", Framing.BINARY, 1 << 20, Set.of(), false)
+                                : null)));
+        broker.definitions.submit(new DefinitionChange.DeclareQueue(
+                new QueueDefinition(QueueName.of("/", MQTT_QUEUE), true, false, false, Map.of()), null));
+        broker.definitions.submit(new DefinitionChange.Bind(new BindingDefinition(
+                ExchangeName.of("/", "amq.topic"),
+                new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, MQTT_QUEUE),
+                QUEUE,
+                Map.of())));
+    }
+
     private Client connect() throws IOException {
         Socket socket = new Socket(LOOPBACK, port);
         socket.setSoTimeout(60_000);
@@ -345,6 +402,10 @@ class ClientConnectionContractTest {
         sendProxyHeaderIfRequired(socket);
         if (listener.usesTls) {
             socket = wrapInTls(socket);
+        }
+        if (listener.isMqtt()) {
+            return new Mqtt(new MqttClient(
+                    listener.isWebSocket() ? new WebSocketTunnel(socket, "/ws") : socket, MqttClient.V5));
         }
         return listener.isAmqp()
                 ? new Amqp(new RawClient(socket))
@@ -394,7 +455,11 @@ class ClientConnectionContractTest {
     }
 
     private long readyMessages() throws Exception {
-        return broker.queue(QUEUE).counts().toCompletableFuture().get().ready();
+        return broker.queue(listener.isMqtt() ? MQTT_QUEUE : QUEUE)
+                .counts()
+                .toCompletableFuture()
+                .get()
+                .ready();
     }
 
     /** The steps of the contract in one protocol. A client never sends heartbeats or acknowledgements. */
@@ -495,6 +560,83 @@ class ClientConnectionContractTest {
         private String next() throws IOException {
             String frame = client.next();
             return frame.equals("heartbeat") ? next() : frame;
+        }
+    }
+
+    /** A session without the cluster, which a {@link MemoryBroker} lacks. Client ids are unique here, and nothing is retained. */
+    private static final class UncontestedSession implements ClientSession {
+        @Override
+        public CompletionStage<Void> opened() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public boolean isOwner() {
+            return true;
+        }
+
+        @Override
+        public CompletionStage<Boolean> retain(Message message) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<RetainedPage> readRetained(String bindingKey, String after, int maxCount) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close(CloseReason reason, long willDelayMillis) {}
+    }
+
+    private record Mqtt(MqttClient client) implements Client {
+        @Override
+        public void logIn(String password, int heartbeatSeconds) throws IOException {
+            client.withLogin("guest", password).withKeepAlive(heartbeatSeconds).sendConnect("", true);
+        }
+
+        @Override
+        public void expectOpen() throws IOException {
+            assertThat(client.expect(MqttPacket.Type.CONNACK).code()).isZero();
+        }
+
+        /** An MQTT server only responds to pings. */
+        @Override
+        public void expectHeartbeat() throws IOException {
+            client.ping();
+        }
+
+        @Override
+        public void declareExclusiveQueue() throws IOException {
+            client.subscribe("mine", MqttClient.NO_RETAINED);
+        }
+
+        @Override
+        public void publish(String body) throws IOException {
+            client.sendPublish(client.nextId(), QUEUE, body.getBytes(StandardCharsets.UTF_8), 1);
+        }
+
+        @Override
+        public void expectConfirm() throws IOException {
+            client.expect(MqttPacket.Type.PUBACK);
+        }
+
+        @Override
+        public void subscribe() throws IOException {
+            client.subscribe("$share/g/" + QUEUE, 1);
+        }
+
+        @Override
+        public String receive() throws IOException {
+            return client.expect(MqttPacket.Type.PUBLISH).text();
+        }
+
+        @Override
+        public String awaitClose() throws IOException {
+            MqttPacket last = client.next();
+            client.expect(MqttPacket.Type.CLOSED);
+            return last.type() + " " + Integer.toHexString(last.code()) + " "
+                    + last.property(MqttProperty.REASON_STRING);
         }
     }
 

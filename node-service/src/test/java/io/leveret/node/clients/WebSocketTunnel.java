@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 
-/** Presents the payloads of a WebSocket as a byte stream, so that a plain STOMP client can use Web STOMP. */
+/** Presents the payloads of a WebSocket as a byte stream, so that a plain STOMP or MQTT client can use it. */
 final class WebSocketTunnel extends Socket {
     private static final int CLOSE_OPCODE = 8;
 
@@ -22,6 +22,7 @@ final class WebSocketTunnel extends Socket {
         in = new DataInputStream(socket.getInputStream());
         socket.getOutputStream()
                 .write(("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                                + "Sec-WebSocket-Protocol: v12.stomp, mqtt\r\n"
                                 + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
                         .getBytes(US_ASCII));
         StringBuilder response = new StringBuilder();

@@ -72,7 +72,7 @@ class StompSettingsTest {
 
     @Test
     void theKeysOfWebStompApply() throws IOException {
-        StompSettings.Web web = read("rabbitmq_web_stomp", """
+        WebListeners web = read("rabbitmq_web_stomp", """
                 web_stomp.ws_path = /stomp
                 web_stomp.ws_frame = binary
                 web_stomp.use_http_auth = true
@@ -90,7 +90,7 @@ class StompSettingsTest {
 
     @Test
     void oneOriginNeedsNoNumber() throws IOException {
-        StompSettings.Web web = read("rabbitmq_web_stomp", "web_stomp.allow_origins = https://shop.example", "")
+        WebListeners web = read("rabbitmq_web_stomp", "web_stomp.allow_origins = https://shop.example", "")
                 .stomp()
                 .web();
 

@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
  * {@code PERMISSION:NAME}, or {@code topic-PERMISSION:KEY} for all topic exchanges. The service also knows
  * {@code queue-PERMISSION:NAME}.
  */
-final class ExternalUsers implements AutoCloseable {
+public final class ExternalUsers implements AutoCloseable {
     static final String USER = "u";
     private static final String BASE = "dc=example";
     private static final String USER_DN = "cn=u," + BASE;
@@ -52,7 +52,7 @@ final class ExternalUsers implements AutoCloseable {
     volatile boolean isServiceBroken;
     volatile String servicePassword = "http";
 
-    ExternalUsers() throws Exception {
+    public ExternalUsers() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         InMemoryDirectoryServerConfig config = new InMemoryDirectoryServerConfig(BASE);
         config.setSchema(null);
@@ -75,7 +75,7 @@ final class ExternalUsers implements AutoCloseable {
         service.start();
     }
 
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "LEVERET_AUTH_BACKENDS",
                 "oauth2,ldap,http,internal",
@@ -106,7 +106,7 @@ final class ExternalUsers implements AutoCloseable {
     }
 
     /** Replaces the rights. @return the password or token with which the user logs in through that backend */
-    String grant(String backend, Set<String> rights) throws Exception {
+    public String grant(String backend, Set<String> rights) throws Exception {
         granted = Set.copyOf(rights);
         directory.deleteSubtree("ou=g," + BASE);
         directory.add("dn: ou=g," + BASE, "objectClass: organizationalUnit");
@@ -121,7 +121,7 @@ final class ExternalUsers implements AutoCloseable {
     }
 
     /** With the rights that were granted last. */
-    String token(String user, Instant expiry) throws Exception {
+    public String token(String user, Instant expiry) throws Exception {
         List<String> scopes = new ArrayList<>(List.of("mq.tag:policymaker", "mq.read:%2F/nothing"));
         for (String each : granted) {
             String[] right = each.split(":");

@@ -180,7 +180,7 @@ final class Handshake {
         ReplyCode code = switch (kind) {
             case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;
             case OVERLOADED -> ReplyCode.RESOURCE_ERROR;
-            case NOT_ALLOWED -> ReplyCode.NOT_ALLOWED;
+            case UNKNOWN_VHOST, NOT_ALLOWED, LIMIT_REACHED -> ReplyCode.NOT_ALLOWED;
             case INTERNAL_ERROR -> ReplyCode.INTERNAL_ERROR;
         };
         AmqpException error = AmqpException.connection(code, reason);

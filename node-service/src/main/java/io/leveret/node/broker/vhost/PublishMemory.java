@@ -275,6 +275,12 @@ public final class PublishMemory {
             return messageBytes + (long) bytesPerCopy * copyCount;
         }
 
+        public void addCopy() {
+            copyCount++;
+            subtract(0, -bytesPerCopy);
+            syncWithPool();
+        }
+
         public void releaseCopy() {
             copyCount--;
             subtract(0, bytesPerCopy);

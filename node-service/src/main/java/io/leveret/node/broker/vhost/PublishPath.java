@@ -51,6 +51,11 @@ public final class PublishPath {
     public interface SequenceAssigner {
         /** Returns the sequence number for the copy sent to {@code queue}. The queue is null for a direct reply. */
         long numberFor(@Nullable QueueHandle queue, Message message);
+
+        /** Whether the message also goes to a store outside its route, so that an empty route does not discard it. */
+        default boolean hasOtherDestination() {
+            return false;
+        }
     }
 
     PublishPath(
@@ -215,7 +220,7 @@ public final class PublishPath {
                 : routed.message();
         if (source.has(Rule.STATISTICS)) {
             requireNonNull(user).counts.recordPublish(vhost, message.exchange(), queues.size());
-            if (routed.destinationCount() == 0) {
+            if (routed.destinationCount() == 0 && !assigner.hasOtherDestination()) {
                 boolean isReturned = source == PublishSource.HTTP || publisher.isMandatory();
                 services.unroutable().add(new ExchangeName(vhost, message.exchange()), message, isReturned);
             }

@@ -322,6 +322,15 @@ final class QueueDeclarations {
         });
     }
 
+    /** Submits a change to a queue, and succeeds also if the queue is gone. */
+    CompletionStage<Outcome> changeIfPresent(DefinitionChange change) {
+        return submitter
+                .submit(change)
+                .exceptionallyCompose(error -> isNotFound(error)
+                        ? CompletableFuture.completedFuture(Outcome.UNCHANGED)
+                        : failed(DefinitionSubmitter.translate(error)));
+    }
+
     CompletionStage<QueueHandle> open(QueueName name, String owner) {
         return imageForQueue(name).thenCompose(image -> {
             if (image.queue(name) == null) {

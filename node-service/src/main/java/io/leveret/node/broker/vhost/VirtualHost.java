@@ -13,13 +13,14 @@ import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
+import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.exchange.RouteTrace;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
-import java.util.Base64;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -37,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * access to exclusive queues. An empty owner denotes an administrator, or another caller without a connection.
  */
 public final class VirtualHost {
-
-    private static final int NAME_BYTES = 16;
 
     private final VhostName name;
     private final VhostServices services;
@@ -151,11 +150,14 @@ public final class VirtualHost {
         return services.definitions().currentImage() != null;
     }
 
+    /** Completes when {@link #isCurrent} is worth checking again. */
+    public CompletionStage<Void> whenCurrent() {
+        return DefinitionSubmitter.whenCurrent(services.definitions());
+    }
+
     /** Generates a unique name: the prefix, a hyphen and 22 random characters. */
     public String generateName(String prefix) {
-        byte[] bytes = new byte[NAME_BYTES];
-        services.randomness().fill(bytes);
-        return prefix + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return Names.generate(prefix, services.randomness());
     }
 
     public CompletionStage<DeclaredQueue> declareQueue(QueueDeclaration request, String owner) {
@@ -185,6 +187,16 @@ public final class VirtualHost {
     /** Deletes a queue, and returns its message count, or 0 if there is no such queue. */
     public CompletionStage<Long> deleteQueue(String queue, boolean ifUnused, boolean ifEmpty, String owner) {
         return queues.delete(queueName(queue), ifUnused, ifEmpty, owner);
+    }
+
+    /** Deletes an exclusive queue if it still has this owner. Does not ask its leader, whose node may be frozen. */
+    public CompletionStage<?> deleteAbandonedQueue(String queue, QueueOwner owner) {
+        return queues.changeIfPresent(new DefinitionChange.DeleteQueueIfOwner(queueName(queue), owner));
+    }
+
+    /** See {@link DefinitionChange.SetQueueExpiry}. Does nothing if there is no such queue. */
+    public CompletionStage<?> setQueueExpiry(String queue, long millis) {
+        return queues.changeIfPresent(new DefinitionChange.SetQueueExpiry(queueName(queue), millis));
     }
 
     /** Removes the ready messages of a queue, and returns their number. */

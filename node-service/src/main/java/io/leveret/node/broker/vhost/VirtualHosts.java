@@ -111,4 +111,9 @@ public final class VirtualHosts {
                 ? CompletableFuture.completedFuture(found)
                 : services.definitions().fetchLatest().thenApply(image -> find(name));
     }
+
+    /** See {@link VirtualHost#generateName}. */
+    public String generateName(String prefix) {
+        return Names.generate(prefix, services.randomness());
+    }
 }

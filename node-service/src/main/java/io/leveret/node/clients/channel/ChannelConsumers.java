@@ -160,7 +160,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                 });
     }
 
-    /** Withholds a consumer's deliveries from the client, or releases them. Release them before cancelling it. */
+    /** Withholds a consumer's deliveries from the client, or releases them. A writer may call this. */
     public void setHeld(String tag, boolean isHeld) {
         ConsumerSession session = consumers.get(tag);
         if (session != null) {
@@ -449,7 +449,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     /** Closes all subscriptions of the channel, which makes the queues requeue their unsettled deliveries. */
-    void close() {
+    public void close() {
         replies.close();
         Set<DeliverySession> sessions = sessions();
         unacked.settleAll((session, from, to) -> {});

@@ -68,6 +68,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     private boolean mayCurrentLinger;
     private boolean isCurrentMandatory;
+    private boolean isCurrentStored;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
@@ -81,8 +82,21 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private boolean isAwaitingLease;
     private boolean isClosed;
 
-    /** A message from the client. {@code isPlain} means no headers, expiration, user id or direct reply-to. */
-    public record IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {}
+    /**
+     * A message from the client.
+     *
+     * @param isPlain whether it has no user id, direct reply-to or unchecked expiration
+     * @param stored the result of a store that has also been given the message, or null. It counts like the result of one more queue, and must not fail
+     */
+    public record IncomingPublish(
+            Message message,
+            boolean isMandatory,
+            boolean isPlain,
+            @Nullable CompletionStage<Boolean> stored) {
+        public IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {
+            this(message, isMandatory, isPlain, null);
+        }
+    }
 
     /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
     interface PublishBuffer {
@@ -279,14 +293,20 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         Message message = routed.message();
         mayCurrentLinger = transaction == null
                 && lingerPolicy.recordPublish(context.clock().nanoTime(), confirms.pendingCount());
-        long number = confirms.open(context.window().add(routed, isReserved));
-        if (routed.queues().isEmpty()) {
+        PublishMemory.Charge charge = context.window().add(routed, isReserved);
+        long number = confirms.open(charge);
+        CompletionStage<Boolean> stored = publish.stored();
+        isCurrentStored = stored != null;
+        if (stored != null) {
+            context.window().addCopy(charge);
+            stored.thenAccept(isStored -> executor().execute(() -> onPublishResult(number, isStored)));
+        } else if (routed.queues().isEmpty()) {
             returnOrDrop(publish.isMandatory(), message, routed.replies().isEmpty());
         }
         currentNumber = number;
         isCurrentMandatory = publish.isMandatory();
         publishPath.send(this, this, routed, false);
-        confirms.onRouted(number, routed.destinationCount());
+        confirms.onRouted(number, routed.destinationCount() + (stored == null ? 0 : 1));
         scheduleBatchEnd();
         context.readingGate().onPublished(mayCurrentLinger);
     }
@@ -294,6 +314,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     @Override
     public boolean isMandatory() {
         return isCurrentMandatory;
+    }
+
+    @Override
+    public boolean hasOtherDestination() {
+        return isCurrentStored;
     }
 
     @Override

@@ -161,7 +161,8 @@ final class ConsumerSession extends DeliverySession {
         if (!isActive || isHeld) {
             return;
         }
-        for (BufferedDelivery delivery = buffered.poll(); delivery != null; delivery = buffered.poll()) {
+        while (!isHeld && !buffered.isEmpty()) {
+            BufferedDelivery delivery = buffered.remove();
             deliver(delivery.number, delivery.message, delivery.isRedelivered);
         }
         onWritable();
@@ -223,6 +224,7 @@ final class ConsumerSession extends DeliverySession {
         isCancelled = true;
         publishDeletedEvent();
         cancelAtQueue();
+        setHeld(false);
         closeIfFinished();
     }
 

@@ -11,6 +11,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.vhost.TestPublishing;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -66,6 +68,14 @@ public final class MemoryBroker implements AutoCloseable {
 
     /** @param others the protocols beside AMQP */
     public MemoryBroker(int loopCount, int port, UnaryOperator<ListenerSettings> settings, ClientProtocol... others) {
+        this(loopCount, port, settings, definitions -> List.of(others));
+    }
+
+    public MemoryBroker(
+            int loopCount,
+            int port,
+            UnaryOperator<ListenerSettings> settings,
+            Function<Definitions, List<ClientProtocol>> others) {
         loops = new EventLoops(loopCount, faults);
         definitions.addListener((delta, image) -> apply(delta));
         define();
@@ -89,7 +99,7 @@ public final class MemoryBroker implements AutoCloseable {
                 loops,
                 new SystemClock(),
                 faults);
-        List.of(others).forEach(server::addProtocol);
+        others.apply(definitions).forEach(server::addProtocol);
         server.addProtocol(new AmqpProtocol(amqp, null));
         this.port = server.start();
     }

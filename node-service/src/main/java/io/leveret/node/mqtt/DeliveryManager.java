@@ -1,0 +1,250 @@
+package io.leveret.node.mqtt;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.channel.ChannelConsumers;
+import io.leveret.node.clients.channel.ChannelContext;
+import io.leveret.node.clients.channel.ChannelTimeouts;
+import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consumes a connection's queues, and sends the retained messages for its new subscriptions. Used on the connection's event loop.
+ *
+ * <p>The consumers are held while retained messages are due, so that none follows a newer message of its topic, and while the client's receive maximum is reached. Neither suspends the channel, which could keep the client's acknowledgements unread.
+ */
+final class DeliveryManager {
+    private static final int MAX_RETAINED_IN_FLIGHT = 1_024;
+    /** The prefetch of a QoS 0 queue whose messages the node settles as it writes them. */
+    private static final int QOS_0_PREFETCH = 256;
+
+    private final SessionContext session;
+    private final ChannelConsumers consumers;
+    private final SubscriptionTable subscriptions;
+    private final PublishWriter writer;
+    private final long settleTimeoutMillis;
+    private final List<QueueConsumer> active = new ArrayList<>(1);
+    private final Map<String, RetainedCursor> cursors = new LinkedHashMap<>(2);
+    private @Nullable Cancellable timeoutCheck;
+    private @Nullable QueueConsumer opening;
+    private boolean isPaused = true;
+    private boolean isReading;
+
+    private static final class RetainedCursor {
+        private final TopicSubscription subscription;
+        private @Nullable String after;
+
+        RetainedCursor(TopicSubscription subscription) {
+            this.subscription = subscription;
+        }
+    }
+
+    /** The consumer of one queue, whose name is also its tag. */
+    private final class QueueConsumer implements ChannelContext.DeliveryWriter {
+        private final String queue;
+        private final int qos;
+        private final @Nullable String sharedKey;
+        private final boolean isNoAck;
+        private boolean isHeld;
+
+        QueueConsumer(String queue, int qos, @Nullable String sharedKey) {
+            this.queue = queue;
+            this.qos = qos;
+            this.sharedKey = sharedKey;
+            // Only an unsettled message can be rejected, and so counted, if it is too large for the client.
+            isNoAck = qos == 0 && session.options().maxPacketBytes() >= MqttConfig.MAX_PACKET_BYTES;
+        }
+
+        @Override
+        public void write(long tag, boolean isRedelivered, Message message) {
+            List<TopicSubscription> matches = sharedKey == null
+                    ? subscriptions.match(message.routingKey(), qos)
+                    : List.of(requireNonNull(subscriptions.get(sharedKey)));
+            writer.writeLive(isNoAck ? PublishWriter.NO_TAG : tag, isRedelivered, message, qos, matches);
+            if (qos > 0) {
+                scheduleTimeoutCheck();
+                if (freeSlots() == 0) {
+                    updateHolds();
+                }
+            }
+        }
+
+        void updateHold() {
+            boolean mustHold = isPaused || !cursors.isEmpty() || (qos > 0 && freeSlots() == 0);
+            if (mustHold != isHeld) {
+                isHeld = mustHold;
+                consumers.setHeld(queue, mustHold);
+            }
+        }
+    }
+
+    DeliveryManager(
+            SessionContext session,
+            ChannelConsumers consumers,
+            SubscriptionTable subscriptions,
+            PacketOutput out,
+            long settleTimeoutMillis) {
+        this.session = session;
+        this.consumers = consumers;
+        this.subscriptions = subscriptions;
+        this.settleTimeoutMillis = settleTimeoutMillis;
+        writer = new PublishWriter(session, consumers, out);
+    }
+
+    /** Consumes the session's queue for a QoS. Idempotent, and may suspend the channel. */
+    void consumeOwn(int qos) {
+        consume(new QueueConsumer(session.options().queue(qos), Math.min(1, qos), null));
+    }
+
+    void consumeShared(TopicSubscription subscription) {
+        consume(new QueueConsumer(subscription.sharedQueue(), 1, subscription.key()));
+    }
+
+    private void consume(QueueConsumer consumer) {
+        if (active.stream().anyMatch(other -> other.queue.equals(consumer.queue))) {
+            return;
+        }
+        ConnectionContext connection = session.connection();
+        QueueHandle queue = connection.vhost().findQueue(consumer.queue, connection.owner());
+        if (queue != null && !queue.hasLeader()) {
+            throw new MqttException(Reason.UNAVAILABLE, "queue " + queue.name() + " has no leader");
+        }
+        consumers.setConsumerPrefetch(
+                consumer.qos == 0
+                        ? QOS_0_PREFETCH
+                        : Math.min(
+                                session.config().prefetch(), session.options().receiveMaximum()));
+        opening = consumer;
+        consumers.consume(
+                new ChannelConsumers.ConsumeRequest(consumer.queue, consumer.queue, consumer.isNoAck, false, Map.of()),
+                tag -> {
+                    active.add(consumer);
+                    consumer.updateHold();
+                });
+    }
+
+    /** Returns the writer of the consumer that is being opened. */
+    ChannelContext.DeliveryWriter openingWriter() {
+        return requireNonNull(opening);
+    }
+
+    void onUnsubscribed(TopicSubscription subscription) {
+        cursors.remove(subscription.key());
+        if (subscription.isShared()) {
+            active.removeIf(consumer -> subscription.key().equals(consumer.sharedKey));
+            consumers.cancel(subscription.sharedQueue(), () -> {});
+        }
+        advance();
+    }
+
+    /** Withholds live messages until the CONNACK or SUBACK has been sent. */
+    void setPaused(boolean paused) {
+        isPaused = paused;
+        advance();
+    }
+
+    void requestRetained(TopicSubscription subscription) {
+        cursors.put(subscription.key(), new RetainedCursor(subscription));
+    }
+
+    void onAck(Packet ack) {
+        if (freeSlots() == 0) {
+            Collections.rotate(active, 1); // the queues take turns at the slot that becomes free
+        }
+        writer.onAck(ack);
+        advance();
+    }
+
+    /** Sends whatever the socket and the receive maximum allow. */
+    void advance() {
+        if (session.isOpen()) {
+            updateHolds();
+            if (!cursors.isEmpty()
+                    && !isReading
+                    && session.connection().sendBuffer().isWritable()) {
+                readRetained(cursors.values().iterator().next());
+            }
+        }
+    }
+
+    private void updateHolds() {
+        for (int i = 0; i < active.size(); i++) {
+            active.get(i).updateHold();
+        }
+    }
+
+    private int freeSlots() {
+        return session.options().receiveMaximum() - writer.inFlightCount();
+    }
+
+    private void readRetained(RetainedCursor cursor) {
+        int maxCount = cursor.subscription.qos() == 0
+                ? MAX_RETAINED_IN_FLIGHT
+                : Math.min(freeSlots(), MAX_RETAINED_IN_FLIGHT - writer.inFlightCount());
+        if (maxCount > 0) {
+            isReading = true;
+            SerialExecutor executor = session.connection().executor();
+            session.ownership()
+                    .readRetained(cursor.subscription.filterKey(), cursor.after, maxCount)
+                    .whenComplete((page, error) -> executor.run(() -> {
+                        isReading = false;
+                        if (error == null) {
+                            onPage(cursor, page);
+                            executor.execute(this::advance);
+                        } else if (session.isOpen()) {
+                            session.fail(MqttException.of(error));
+                        }
+                    }));
+        }
+    }
+
+    private void onPage(RetainedCursor cursor, RetainedPage page) {
+        String key = cursor.subscription.key();
+        if (cursors.get(key) == cursor) {
+            page.entries().forEach(entry -> writer.writeRetained(entry, cursor.subscription));
+            cursor.after = page.next();
+            if (cursor.after == null) {
+                cursors.remove(key);
+            }
+        }
+    }
+
+    /** Runs a timer only while deliveries are unacknowledged, because most devices are idle. */
+    private void scheduleTimeoutCheck() {
+        if (timeoutCheck == null && writer.inFlightCount() > 0) {
+            timeoutCheck = session.connection()
+                    .executor()
+                    .schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(settleTimeoutMillis));
+        }
+    }
+
+    private void checkTimeouts() {
+        timeoutCheck = null;
+        BrokerException error = consumers.checkForTimeout(settleTimeoutMillis);
+        if (error == null) {
+            scheduleTimeoutCheck();
+        } else {
+            session.fail(MqttException.of(error));
+        }
+    }
+
+    /** Closes the consumers, which requeues their unacknowledged messages. */
+    void close() {
+        cursors.clear();
+        if (timeoutCheck != null) {
+            timeoutCheck.cancel();
+        }
+        consumers.close();
+    }
+}

@@ -1,0 +1,382 @@
+package io.leveret.node.mqtt;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leveret.model.ShortString;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.ClientSession;
+import io.leveret.node.broker.mqtt.SessionStore;
+import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.broker.mqtt.Will;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientErrorMapper;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.clients.PublisherBlocker;
+import io.leveret.node.clients.channel.ChannelCommands;
+import io.leveret.node.clients.channel.OpenChannel;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttConnectPayload;
+import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An MQTT connection's only channel. It acquires the client id, and processes packets in order. Only pings and the acknowledgements of deliveries overtake a waiting packet. Used on the connection's event loop. */
+final class MqttChannel implements SessionContext, ChannelCommands.Runner {
+    private final ConnectionContext context;
+    private final MqttServices services;
+    private final ConnectOptions options;
+    private final PacketOutput out;
+    private final Host host;
+    private final ChannelCommands commands;
+    private final OpenChannel channel;
+    private final PublishHandler publishes;
+    private final DeliveryManager deliveries;
+    private final SessionQueues queues;
+    private final SubscriptionHandler subscriptions;
+    private @Nullable ClientSession ownership;
+    private long expirySeconds;
+    private long willDelaySeconds;
+    private long lastUsedMillis;
+    private boolean isSessionPresent;
+    private boolean isConnected;
+    /** Set as soon as a normal DISCONNECT arrives, because the client may reconnect before it is processed. */
+    private boolean isWillDiscarded;
+
+    private boolean isAcquired;
+    private boolean isClosed;
+
+    /** The operations that the channel needs from its connection. */
+    interface Host {
+        /** Whether the connection has closed, and its exclusive queues are being deleted. Thread-safe. */
+        boolean isClosed();
+
+        PublisherBlocker publisherBlocker();
+
+        /** Sends the CONNACK. */
+        void onSessionOpened(boolean isSessionPresent);
+
+        /** Called when a DISCONNECT and all earlier packets have been processed. */
+        void onDisconnectPacket();
+
+        void close(MqttException error);
+    }
+
+    MqttChannel(
+            ConnectionContext context,
+            ConnectionRegistry registry,
+            MqttServices services,
+            ConnectOptions options,
+            PacketOutput out,
+            Host host) {
+        this.context = context;
+        this.services = services;
+        this.options = options;
+        this.out = out;
+        this.host = host;
+        commands = new ChannelCommands(context, this, MqttException.class);
+        channel = new OpenChannel(this, context, registry, host::isClosed);
+        SubscriptionTable table = new SubscriptionTable();
+        publishes = new PublishHandler(this, channel.publisher(), host.publisherBlocker(), table, out);
+        deliveries = new DeliveryManager(this, channel.consumers(), table, out, services.settleTimeoutMillis());
+        queues = new SessionQueues(this, channel.queues());
+        subscriptions = new SubscriptionHandler(this, queues, table, deliveries, out);
+        expirySeconds = options.expirySeconds();
+    }
+
+    void open(MqttConnectMessage connect) {
+        // The first check protects the current owner from eviction, and the second covers its last changes.
+        Runnable checkAccess = () -> withDefinitions(subscriptions::checkSessionAccess);
+        runFirst(List.of(
+                () -> channel.awaitAdmission(() -> {}),
+                checkAccess,
+                () -> acquireClientId(connect),
+                checkAccess,
+                queues::deleteStale,
+                this::startSession,
+                () -> {
+                    host.onSessionOpened(isSessionPresent);
+                    isConnected = true;
+                    deliveries.setPaused(false);
+                }));
+        commands.drain();
+    }
+
+    private void acquireClientId(MqttConnectMessage connect) {
+        Will will =
+                connect.variableHeader().isWillFlag() ? createWill(connect.variableHeader(), connect.payload()) : null;
+        ownership = services.sessions()
+                .open(
+                        new SessionStore.Request(
+                                context.vhost().name(), options.clientId(), options.isCleanStart(), will),
+                        context.executor(),
+                        this::onEvicted);
+        await(ownership.opened(), ignored -> isAcquired = true, error -> {
+            throw new MqttException(
+                    Reason.UNAVAILABLE,
+                    String.valueOf(ClientErrorMapper.toClientError(error).getMessage()));
+        });
+    }
+
+    private Will createWill(MqttConnectVariableHeader flags, MqttConnectPayload payload) {
+        String key = MessageMapper.routingKey(payload.willTopic(), config());
+        byte[] header =
+                MessageMapper.toHeader(flags.willQos(), flags.isWillRetain(), payload.willProperties(), config(), null);
+        byte[] body = payload.willMessageInBytes();
+        MqttException.check(
+                body.length <= context.limits().maxMessageBytes(),
+                Reason.PACKET_TOO_LARGE,
+                "the will exceeds max_message_size");
+        context.permissions()
+                .checkPublish(context.exchangeName(config().exchange()))
+                .check(key);
+        willDelaySeconds = Packet.number(payload.willProperties(), MqttProperties.WILL_DELAY_INTERVAL, 0);
+        return new Will(
+                new Message(config().exchange(), key, header, body, flags.willQos() > 0),
+                flags.isWillRetain(),
+                willDelayMillis());
+    }
+
+    private long willDelayMillis() {
+        return TimeUnit.SECONDS.toMillis(Math.min(willDelaySeconds, expirySeconds));
+    }
+
+    private void onEvicted(SessionStore.Eviction eviction) {
+        fail(
+                eviction == SessionStore.Eviction.TAKEN_OVER
+                        ? new MqttException(Reason.TAKEN_OVER, "another connection uses the same client id")
+                        : new MqttException(Reason.UNAVAILABLE, "this node has lost its MQTT sessions"));
+    }
+
+    private void startSession() {
+        if (options.isCleanStart()) {
+            subscriptions.setExpiry(0);
+        } else {
+            withDefinitions(image -> isSessionPresent = subscriptions.resume(image));
+        }
+    }
+
+    void offer(Packet packet) {
+        boolean mayOvertake = switch (packet.type()) {
+            case PUBACK, PUBREC, PUBCOMP, PINGREQ -> isConnected && isOpen();
+            default -> false;
+        };
+        if (mayOvertake) {
+            handle(packet);
+        } else if (isOpen()) {
+            isWillDiscarded |= packet.type() == MqttMessageType.DISCONNECT
+                    && disconnectHeader(packet).reasonCode() == 0;
+            commands.offer(packet, packet.memoryBytes());
+        }
+    }
+
+    /** Runs the task after the packets received so far, unless one of them closes the connection. */
+    void afterPackets(Runnable task) {
+        commands.offer(task, 0);
+    }
+
+    @Override
+    public void run(Object command) {
+        lastUsedMillis = channel.publisher().isInBatch()
+                ? lastUsedMillis
+                : context.clock().currentTimeMillis();
+        if (isAcquired && !ownership().isOwner()) {
+            commands.close(); // onEvicted follows
+        } else if (command instanceof Packet packet) {
+            handle(packet);
+        } else {
+            ((Runnable) command).run();
+        }
+    }
+
+    private void handle(Packet packet) {
+        switch (packet.type()) {
+            case PUBLISH -> publishes.publish(packet);
+            case PUBREL -> publishes.release(packet.id());
+            case PUBACK, PUBREC, PUBCOMP -> deliveries.onAck(packet);
+            case SUBSCRIBE -> subscriptions.subscribe((MqttSubscribeMessage) packet.head());
+            case UNSUBSCRIBE -> subscriptions.unsubscribe((MqttUnsubscribeMessage) packet.head());
+            case PINGREQ -> out.sendPingResponse();
+            case DISCONNECT ->
+                disconnect(Packet.number(
+                        disconnectHeader(packet).properties(), MqttProperties.SESSION_EXPIRY_INTERVAL, expirySeconds));
+            default -> throw new MqttException(Reason.PROTOCOL_ERROR, "unexpected " + packet.type());
+        }
+    }
+
+    private static MqttReasonCodeAndPropertiesVariableHeader disconnectHeader(Packet packet) {
+        return (MqttReasonCodeAndPropertiesVariableHeader) packet.head().variableHeader();
+    }
+
+    private void disconnect(long requestedExpiry) {
+        MqttException.check(
+                requestedExpiry == 0 || options.isPersistent(),
+                Reason.PROTOCOL_ERROR,
+                "DISCONNECT cannot extend a session expiry of 0");
+        expirySeconds = Math.min(requestedExpiry, config().maxSessionExpirySeconds());
+        channel.consumers().markCleanClose();
+        deliveries.close();
+        runFirst(List.of(() -> await(publishes.whenDrained(), ignored -> host.onDisconnectPacket())));
+        if (expirySeconds != options.expirySeconds()) {
+            subscriptions.setExpiry(expirySeconds);
+        }
+    }
+
+    /** Closes the connection once the earlier publishes are acknowledged. */
+    @Override
+    public void onCommandFailed(Throwable cause) {
+        MqttException error = MqttException.of(cause);
+        isWillDiscarded &= error.reason() == Reason.UNAVAILABLE;
+        commands.close();
+        afterPublishes(() -> fail(error));
+    }
+
+    private void afterPublishes(Runnable task) {
+        publishes.whenDrained().thenRun(() -> context.executor().execute(task));
+    }
+
+    @Override
+    public void fail(MqttException error) {
+        host.close(error);
+    }
+
+    /** Stops the channel, and releases the client id once the publishes have their results. Called once. */
+    void close(boolean isNodeUnavailable, Runnable onClosed) {
+        commands.close();
+        deliveries.close();
+        ClientSession.CloseReason reason = !isConnected || isWillDiscarded
+                ? ClientSession.CloseReason.NORMAL
+                : isNodeUnavailable ? ClientSession.CloseReason.NODE_UNAVAILABLE : ClientSession.CloseReason.ABNORMAL;
+        // A stored session that was resumed with an expiry of 0 ends here. If the deletion fails, its queues expire.
+        if (isConnected && isSessionPresent && expirySeconds == 0 && ownership().isOwner()) {
+            queues.deleteStored(services.definitions().image());
+        }
+        // The next owner must also wait for a change in progress, which could otherwise hit its queues.
+        queues.whenChangesEnded()
+                .whenComplete((ignored, error) -> context.executor()
+                        .run(() -> afterPublishes(() -> {
+                            isClosed = true;
+                            channel.close();
+                            channel.release();
+                            if (ownership != null) {
+                                ownership.close(reason, willDelayMillis());
+                            }
+                            onClosed.run();
+                        })));
+    }
+
+    boolean isConnected() {
+        return isConnected;
+    }
+
+    boolean isDestinationStalled(String topic) {
+        return ShortString.fits(topic)
+                && channel.publisher()
+                        .isDestinationStalled(new Message(
+                                config().exchange(),
+                                Topics.toRoutingKey(config().escape(topic)),
+                                MessageProperties.NONE,
+                                new byte[0],
+                                false));
+    }
+
+    void onWritable() {
+        commands.drain();
+        channel.consumers().onWritable();
+        deliveries.advance();
+    }
+
+    List<ChannelStatistics> statistics(InetSocketAddress peer) {
+        return isClosed
+                ? List.of()
+                : List.of(channel.statistics(peer, isOpen(), lastUsedMillis, services.settleTimeoutMillis()));
+    }
+
+    @Override
+    public void withDefinitions(Consumer<DefinitionsImage> step) {
+        DefinitionsImage image = services.definitions().currentImage();
+        if (image == null) {
+            await(context.vhost().whenCurrent(), ignored -> runFirst(List.of(() -> withDefinitions(step))));
+        } else {
+            step.accept(image);
+        }
+    }
+
+    @Override
+    public void runFirst(List<Runnable> steps) {
+        commands.runFirst(steps);
+    }
+
+    @Override
+    public ConnectionContext connection() {
+        return context;
+    }
+
+    @Override
+    public MqttConfig config() {
+        return services.config();
+    }
+
+    @Override
+    public ConnectOptions options() {
+        return options;
+    }
+
+    @Override
+    public ClientSession ownership() {
+        return requireNonNull(ownership);
+    }
+
+    @Override
+    public int number() {
+        return 1;
+    }
+
+    @Override
+    public String name() {
+        return context.name() + " (1)";
+    }
+
+    @Override
+    public void confirm(long tag, boolean isMultiple, boolean isConfirmed) {
+        publishes.onConfirm(tag, isMultiple, isConfirmed);
+    }
+
+    @Override
+    public void returnMessage(Message message) {
+        throw new IllegalStateException("no PUBLISH is mandatory");
+    }
+
+    @Override
+    public DeliveryWriter writerFor(String consumerTag) {
+        return deliveries.openingWriter();
+    }
+
+    @Override
+    public void onConsumerCancelled(String consumerTag) {
+        fail(new MqttException(Reason.UNSPECIFIED, "queue '" + consumerTag + "' was deleted, or has no leader"));
+    }
+
+    @Override
+    public boolean isOpen() {
+        return commands.isOpen();
+    }
+
+    @Override
+    public <T extends @Nullable Object> void await(
+            CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
+        commands.await(stage, onSuccess, onFailure);
+    }
+}

@@ -1,0 +1,43 @@
+package io.leveret.node.mqtt;
+
+import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.clients.Passcode;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The MQTT settings, for all transports.
+ *
+ * @param anonymousLogin used for a CONNECT without credentials; null if that is refused
+ * @param maxSessionExpirySeconds at most {@link #NEVER_EXPIRES}
+ * @param usesQuorumQueues applies to the QoS 1 queues of persistent sessions, and to shared subscriptions
+ * @param maxQos0Backlog the length limit of a new QoS 0 queue; 0 for no limit
+ */
+public record MqttConfig(
+        @Nullable Passcode anonymousLogin,
+        boolean isCertificateLogin,
+        String defaultVhost,
+        String exchange,
+        long maxSessionExpirySeconds,
+        int prefetch,
+        int maxTopicAliases,
+        Duration loginTimeout,
+        int maxPacketBytes,
+        int maxConnectBytes,
+        boolean usesQuorumQueues,
+        boolean isSparkplug,
+        int maxSubscriptions,
+        long maxQos0Backlog) {
+    public static final long NEVER_EXPIRES = 0xffff_ffffL;
+    /** The largest length that a fixed header can express. */
+    public static final int MAX_PACKET_BYTES = 268_435_455;
+
+    String escape(String topic) {
+        return isSparkplug ? Topics.escapeSparkplug(topic) : topic;
+    }
+
+    String toTopic(String routingKey) {
+        String topic = Topics.toTopic(routingKey);
+        return isSparkplug ? Topics.unescapeSparkplug(topic) : topic;
+    }
+}

@@ -1,0 +1,136 @@
+package io.leveret.node.mqtt;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.node.broker.mqtt.Topics;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A subscription, and its representation as a binding of a session's queue.
+ *
+ * @param filterKey the filter as a binding key, without any {@code $share} prefix
+ * @param group the name of a shared subscription, or empty
+ * @param id the subscription identifier, or 0
+ */
+record TopicSubscription(
+        String filterKey, String group, int qos, boolean isNoLocal, boolean isRetainAsPublished, int id) {
+    static final String SHARE_PREFIX = "$share/";
+
+    private static final String OPTIONS = "x-mqtt-subscription-opts";
+    private static final String NO_LOCAL = "no-local";
+    private static final String RETAIN_AS_PUBLISHED = "retain-as-published";
+    private static final String ID = "id";
+    private static final String GROUP = "x-mqtt-share-name";
+
+    /** Returns a subscription with default options, or throws {@link MqttException} if the filter is invalid. */
+    static TopicSubscription parse(String text, MqttConfig config) {
+        String group = "";
+        String filter = text;
+        if (text.startsWith(SHARE_PREFIX)) {
+            int end = text.indexOf('/', SHARE_PREFIX.length());
+            group = end < 0 ? "" : text.substring(SHARE_PREFIX.length(), end);
+            MqttException.check(
+                    Topics.validateTopic(group) == null && text.indexOf('\n') < 0 && text.indexOf('\r') < 0,
+                    Reason.INVALID_FILTER,
+                    "expected $share/NAME/FILTER, without line breaks or wildcards in the name");
+            filter = text.substring(end + 1);
+        }
+        filter = config.escape(filter);
+        String error = Topics.validateFilter(filter);
+        if (error != null) {
+            throw new MqttException(Reason.INVALID_FILTER, error);
+        }
+        TopicSubscription subscription = new TopicSubscription(Topics.toBindingKey(filter), group, 0, false, false, 0);
+        MqttException.check(
+                group.isEmpty() || ShortString.fits(subscription.sharedQueue()),
+                Reason.INVALID_FILTER,
+                "the shared subscription is too long for a queue name");
+        return subscription;
+    }
+
+    /** Restores a subscription. Its options apply only to an MQTT 5 connection. */
+    static TopicSubscription of(BindingDefinition binding, int qos, boolean isV5) {
+        String key = binding.bindingKey();
+        Map<?, ?> options = isV5 && binding.arguments().get(OPTIONS) instanceof Map<?, ?> table ? table : Map.of();
+        String group =
+                binding.arguments().get(GROUP) instanceof String name && key.startsWith(prefix(name)) ? name : "";
+        return new TopicSubscription(
+                key.substring(prefix(group).length()),
+                group,
+                qos,
+                Boolean.TRUE.equals(options.get(NO_LOCAL)),
+                Boolean.TRUE.equals(options.get(RETAIN_AS_PUBLISHED)),
+                options.get(ID) instanceof Number id ? id.intValue() & MqttConfig.MAX_PACKET_BYTES : 0);
+    }
+
+    private static String prefix(String group) {
+        return group.isEmpty() ? "" : SHARE_PREFIX + group + "/";
+    }
+
+    /** Identifies the subscription in its session, and is the key of its binding. The binding of a shared subscription only records the membership: no topic maps to a key with a slash. */
+    String key() {
+        return isShared() ? prefix(group) + filterKey : filterKey;
+    }
+
+    Map<String, Object> bindingArguments(boolean isV5) {
+        Map<String, Object> arguments = new TreeMap<>();
+        if (isV5) {
+            arguments.put("x-binding-key", key());
+        }
+        if (hasOptions()) {
+            arguments.put(
+                    OPTIONS,
+                    new TreeMap<>(Map.of(NO_LOCAL, isNoLocal, RETAIN_AS_PUBLISHED, isRetainAsPublished, ID, id)));
+        }
+        if (isShared()) {
+            arguments.put(GROUP, group);
+        }
+        return Collections.unmodifiableMap(arguments);
+    }
+
+    boolean hasOptions() {
+        return isNoLocal || isRetainAsPublished || id != 0;
+    }
+
+    boolean isShared() {
+        return !group.isEmpty();
+    }
+
+    String sharedQueue() {
+        return "mqtt-shared-" + group + "/" + filterKey;
+    }
+
+    /** Whether the standard hides the topic from this filter: a leading wildcard does not match a leading {@code $}. */
+    boolean hides(String routingKey) {
+        return routingKey.startsWith("$") && (filterKey.startsWith("#") || filterKey.startsWith("*"));
+    }
+
+    /** Whether a topic exchange routes the key to this filter. */
+    boolean matches(String routingKey) {
+        int position = 0;
+        int start = 0;
+        while (start <= filterKey.length()) {
+            int length = levelLength(filterKey, start);
+            if (length == 1 && filterKey.charAt(start) == '#') {
+                return true;
+            } else if (position > routingKey.length()) {
+                return false;
+            }
+            int keyLength = levelLength(routingKey, position);
+            boolean isWildcard = length == 1 && filterKey.charAt(start) == '*';
+            if (!isWildcard && !(length == keyLength && filterKey.regionMatches(start, routingKey, position, length))) {
+                return false;
+            }
+            start += length + 1;
+            position += keyLength + 1;
+        }
+        return position > routingKey.length();
+    }
+
+    private static int levelLength(String key, int start) {
+        int dot = key.indexOf('.', start);
+        return (dot < 0 ? key.length() : dot) - start;
+    }
+}
