@@ -267,7 +267,8 @@ groups:
             /metrics/detailed?family=outcome_metrics names the queues, and leveretctl message_outcomes the responsible
             setting. Change it, or set a dead-letter exchange. If the discards are intended, exclude their reason here.
       - alert: LeveretUnroutableDropped
-        expr: rate(rabbitmq_global_messages_unroutable_dropped_total[5m]) > 0
+        # In MQTT, a topic without subscribers is normal.
+        expr: rate(rabbitmq_global_messages_unroutable_dropped_total{protocol!~"mqtt.*"}[5m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

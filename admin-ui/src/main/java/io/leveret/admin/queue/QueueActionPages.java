@@ -167,6 +167,7 @@ class QueueActionPages {
         model.addAttribute("vhost", vhost)
                 .addAttribute("name", name)
                 .addAttribute("queueLink", Paths.queue(vhost, name))
-                .addAttribute("isInternal", QueueKind.of(name).isInternal());
+                .addAttribute("isInternal", QueueKind.of(name).isInternal())
+                .addAttribute("isStore", QueueKind.of(name).isCompacted());
     }
 }

@@ -14,6 +14,7 @@ public enum Group {
     PARAMETERS("Parameters"),
     SHOVELS("Shovel plugin"),
     FEDERATION("Federation plugin"),
+    MQTT("MQTT plugin"),
     MIGRATION("Migration"),
     STANDBY("Active-passive replication"),
     POLICIES("Policies"),

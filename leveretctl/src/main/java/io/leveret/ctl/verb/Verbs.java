@@ -30,6 +30,7 @@ import io.leveret.ctl.verb.health.SafetyVerbs;
 import io.leveret.ctl.verb.health.ThresholdVerbs;
 import io.leveret.ctl.verb.listing.ConnectionVerbs;
 import io.leveret.ctl.verb.listing.ListingVerbs;
+import io.leveret.ctl.verb.listing.MqttVerbs;
 import io.leveret.ctl.verb.process.EvalVerbs;
 import io.leveret.ctl.verb.process.LogVerbs;
 import io.leveret.ctl.verb.process.MachineVerbs;
@@ -64,6 +65,7 @@ public final class Verbs {
                     PlanVerbs.all(),
                     DiagnosisVerbs.all(),
                     SilenceVerbs.all(),
+                    MqttVerbs.all(),
                     EvalVerbs.all(),
                     FeatureVerbs.all(),
                     FederationVerbs.all(),

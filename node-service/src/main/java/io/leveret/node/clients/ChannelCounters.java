@@ -26,8 +26,8 @@ public final class ChannelCounters implements PublishServices.PublishRecorder {
     private final ClientTotals.Contribution contribution;
     private long publishedWithoutConfirm = Long.MAX_VALUE;
 
-    public ChannelCounters(ClientTotals totals) {
-        this.contribution = totals.newContribution();
+    public ChannelCounters(ClientTotals totals, String protocol) {
+        this.contribution = totals.newContribution(protocol);
     }
 
     @Override

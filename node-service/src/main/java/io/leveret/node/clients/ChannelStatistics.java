@@ -18,6 +18,7 @@ public record ChannelStatistics(
         String name,
         String connectionName,
         @Nullable String clientName,
+        String protocolLabel,
         int number,
         String vhost,
         String user,

@@ -320,7 +320,7 @@ public abstract class ClientConnection implements ClientLogin.Client {
                 endpoints.tls(),
                 negotiated.mechanism(),
                 negotiated.clientProperties(),
-                negotiated.clientProperties().get("connection_name") instanceof String text ? text : null,
+                clientLogin.providedName(negotiated.clientProperties()),
                 negotiated.channelMax(),
                 negotiated.maxFrameBytes(),
                 negotiated.heartbeatSeconds(),

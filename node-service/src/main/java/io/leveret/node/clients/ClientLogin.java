@@ -215,7 +215,7 @@ public final class ClientLogin {
     }
 
     private void admit(Login login, VirtualHost vhost, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
-        clientName = properties.get("connection_name") instanceof String name ? ClientName.sanitize(name) : null;
+        clientName = ClientName.sanitize(providedName(properties));
         permit = registry.admission().requestConnection(login.user(), vhost.name(), properties, executor);
         await(
                 permit.decision(),
@@ -330,5 +330,14 @@ public final class ClientLogin {
         if (permit != null) {
             permit.release();
         }
+    }
+
+    /** Returns the name that the client gave its connection, which for MQTT is its client id, or null. */
+    @Nullable
+    String providedName(Map<String, ? extends @Nullable Object> properties) {
+        if (properties.get("connection_name") instanceof String name) {
+            return name;
+        }
+        return clientId.isEmpty() ? null : clientId;
     }
 }

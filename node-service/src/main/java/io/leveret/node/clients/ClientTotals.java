@@ -1,5 +1,9 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.auth.LoginAttempts;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -29,28 +33,56 @@ public final class ClientTotals {
         SENT_FRAMES
     }
 
-    private final AtomicLongArray sums = new AtomicLongArray(Total.values().length);
+    private static final int TOTAL_COUNT = Total.values().length;
+
+    /** Has AMQP's counters, and those that are not kept per protocol. */
+    private final AtomicLongArray defaultSums = new AtomicLongArray(TOTAL_COUNT);
+
+    private final Map<String, AtomicLongArray> byProtocol =
+            new ConcurrentHashMap<>(Map.of(LoginAttempts.AMQP, defaultSums));
 
     ClientTotals() {}
 
     /** Returns a total. It is up to date as of the last time that connection and channel statistics were read. */
     public long get(Total total) {
-        return sums.get(total.ordinal());
+        return byProtocol.keySet().stream()
+                .mapToLong(protocol -> get(protocol, total))
+                .sum();
+    }
+
+    /** Returns a protocol's part of a message counter. */
+    public long get(String protocol, Total total) {
+        AtomicLongArray sums = byProtocol.get(protocol);
+        return sums == null ? 0 : sums.get(total.ordinal());
+    }
+
+    /** Returns the metric labels of AMQP, and of the other protocols that have been used. */
+    public List<String> protocols() {
+        return List.copyOf(byProtocol.keySet());
     }
 
     /** Counts a publish that did not come through a channel. */
     void recordPublish(int queueCount) {
-        sums.incrementAndGet(Total.PUBLISHED.ordinal());
-        sums.addAndGet(Total.ROUTED.ordinal(), queueCount);
+        defaultSums.incrementAndGet(Total.PUBLISHED.ordinal());
+        defaultSums.addAndGet(Total.ROUTED.ordinal(), queueCount);
     }
 
     Contribution newContribution() {
-        return new Contribution();
+        return new Contribution(defaultSums);
+    }
+
+    Contribution newContribution(String protocol) {
+        return new Contribution(byProtocol.computeIfAbsent(protocol, key -> new AtomicLongArray(TOTAL_COUNT)));
     }
 
     /** Tracks what one channel or connection has already added to the totals. Used on its event loop. */
-    final class Contribution {
-        private final long[] added = new long[sums.length()];
+    static final class Contribution {
+        private final long[] added = new long[TOTAL_COUNT];
+        private final AtomicLongArray sums;
+
+        private Contribution(AtomicLongArray sums) {
+            this.sums = sums;
+        }
 
         void update(ChannelStatistics.Counters channel) {
             update(Total.PUBLISHED, channel.published());

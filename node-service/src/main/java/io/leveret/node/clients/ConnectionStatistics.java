@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of a client connection's statistics.
  *
  * @param name {@code host:port -> host:port}, the client first
- * @param userProvidedName the client property {@code connection_name}; null when the client has set none
+ * @param userProvidedName the client property {@code connection_name}, or an MQTT client id; otherwise null
  * @param tls null for a connection without TLS
  * @param heartbeatSeconds 0 if heartbeats are disabled
  * @param state running; blocking (there is an alarm, and the next publish will block the connection); blocked (by an

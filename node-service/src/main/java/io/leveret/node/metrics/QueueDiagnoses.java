@@ -3,6 +3,7 @@ package io.leveret.node.metrics;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.Diagnosis;
@@ -74,12 +75,16 @@ public final class QueueDiagnoses {
                 kind -> isExpected(image, queue, kind, now));
     }
 
-    /** Passive and internal queues have no consumers, but the latter can fail to pass on delayed messages. */
+    /**
+     * Passive and internal queues have no consumers, but the latter can fail to pass on delayed messages. An MQTT session
+     * exists to keep messages while its client is offline.
+     */
     private static boolean isExpected(DefinitionsImage image, QueueName queue, DiagnosisKind kind, long now) {
         return image.role(queue.vhost()) == VhostReplicationState.Role.PASSIVE
                 || (QueueKind.of(queue).isInternal()
                         && kind != DiagnosisKind.DEAD_LETTERS_BLOCKED
                         && kind != DiagnosisKind.DISCARDING)
+                || (kind == DiagnosisKind.NO_CONSUMER && MqttQueueNames.isSubscription(queue.value()))
                 || image.isSilenced(queue.vhost(), queue.value(), kind, now);
     }
 

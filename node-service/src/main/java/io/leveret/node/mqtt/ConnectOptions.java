@@ -3,6 +3,7 @@ package io.leveret.node.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.ShortString;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.node.clients.ClientProtocol;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
@@ -27,7 +28,7 @@ record ConnectOptions(
         int maxTopicAliases) {
     static final int MAX_PACKET_ID = 0xffff;
 
-    private static final String QUEUE_PREFIX = "mqtt-subscription-";
+    private static final String QUEUE_PREFIX = MqttQueueNames.SUBSCRIPTION_PREFIX;
     private static final int MAX_CLIENT_ID_BYTES = ShortString.BYTES_MAX - QUEUE_PREFIX.length() - "qos0".length();
 
     /** @throws MqttException if the CONNECT is invalid */
@@ -101,6 +102,10 @@ record ConnectOptions(
     }
 
     /** Adds the version to the protocol's names, as RabbitMQ shows it. */
+    String protocolLabel() {
+        return isV5() ? "mqtt50" : level == MqttVersion.MQTT_3_1_1.protocolLevel() ? "mqtt311" : "mqtt310";
+    }
+
     ClientProtocol.DisplayNames displayNames(ClientProtocol.DisplayNames protocol) {
         String version = isV5() ? "5-0" : level == MqttVersion.MQTT_3_1_1.protocolLevel() ? "3-1-1" : "3-1";
         String name = protocol.logName();

@@ -345,6 +345,11 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     }
 
     @Override
+    public String protocolLabel() {
+        return options.protocolLabel();
+    }
+
+    @Override
     public String name() {
         return context.name() + " (1)";
     }

@@ -2,6 +2,7 @@ package io.leveret.node.mqtt;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.node.broker.mqtt.Topics;
 import java.util.Collections;
 import java.util.Map;
@@ -99,7 +100,7 @@ record TopicSubscription(
     }
 
     String sharedQueue() {
-        return "mqtt-shared-" + group + "/" + filterKey;
+        return MqttQueueNames.SHARED_PREFIX + group + "/" + filterKey;
     }
 
     /** Whether the standard hides the topic from this filter: a leading wildcard does not match a leading {@code $}. */

@@ -2,9 +2,12 @@ package io.leveret.node.server;
 
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.bridge.BridgeManager;
+import io.leveret.node.bridge.migration.MqttMigrationCheck;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.config.MqttSettings;
+import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.ControlApiException;
@@ -43,6 +46,7 @@ import io.leveret.node.control.resource.broker.PauseResource;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.QueueListResource;
 import io.leveret.node.control.resource.broker.QueueResource;
+import io.leveret.node.control.resource.broker.RetainedResource;
 import io.leveret.node.control.resource.broker.RouteExplanationResource;
 import io.leveret.node.control.resource.broker.SetAsideResource;
 import io.leveret.node.control.resource.broker.SilenceResource;
@@ -198,8 +202,30 @@ final class ControlApi {
         new FederationResource(resources, bridges).addTo(routes);
         new BridgeResource(resources, bridges).addTo(routes);
         new DefinitionsResource(resources, version, localDefinitions, queues, this::timeline).addTo(routes);
-        new MigrationResource(resources, clock, bridges, authenticator, localDefinitions).addTo(routes);
+        addMqttAwareRoutes(routes, resources, clock);
         return routes;
+    }
+
+    private void addMqttAwareRoutes(Routes routes, ResourceContext resources, NodeClock clock) {
+        Supplier<MqttMigrationCheck> check = running(ControlApi::mqttMigrationCheck);
+        new MigrationResource(resources, clock, bridges, authenticator, localDefinitions, check).addTo(routes);
+        new RetainedResource(resources, running(broker -> broker.mqtt), running(ControlApi::topicMapping))
+                .addTo(routes);
+    }
+
+    private static MqttMigrationCheck mqttMigrationCheck(BrokerComponents broker) {
+        NodeConfig config = broker.deps.config();
+        MqttSettings mqtt = config.mqtt();
+        return new MqttMigrationCheck(
+                config.stomp().plugins(), mqtt != null && mqtt.config().anonymousLogin() != null);
+    }
+
+    private static RetainedResource.TopicMapping topicMapping(BrokerComponents broker) {
+        MqttSettings mqtt = broker.deps.config().mqtt();
+        return mqtt == null
+                ? new RetainedResource.TopicMapping(false, "amq.topic", false)
+                : new RetainedResource.TopicMapping(
+                        true, mqtt.config().exchange(), mqtt.config().isSparkplug());
     }
 
     private DiagnosisResource newDiagnosisResource(ResourceContext resources, NodeClock clock) {

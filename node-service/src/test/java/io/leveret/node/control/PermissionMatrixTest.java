@@ -17,6 +17,7 @@ import io.leveret.node.server.ControlRoutes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -244,6 +245,18 @@ class PermissionMatrixTest {
         String extendedMoves = "/queues/%2F/queue/extended-moves";
         String both = "read:queue write:amq.default";
         return List.of(
+                new Row(
+                        "GET retained-messages/{vhost}",
+                        "/retained-messages/%2F?filter=a%2Fb",
+                        "",
+                        "read:topic topic-read:" + KEY,
+                        null),
+                new Row(
+                        "DELETE retained-messages/{vhost}/{topic}",
+                        "/retained-messages/%2F/a%2Fb",
+                        "",
+                        "write:topic topic-write:" + KEY,
+                        null),
                 new Row(start, moves, "{\"action\":\"requeue\"}", both, null),
                 new Row(start, moves, "{\"action\":\"move\",\"destination\":\"dead-lettering\"}", both, null),
                 new Row(start, moves, "{\"action\":\"dead_letter\",\"destination\":\"dead-lettering\"}", both, null),
@@ -277,7 +290,9 @@ class PermissionMatrixTest {
     @BeforeAll
     static void start() throws Exception {
         external = new ExternalUsers();
-        node = new ControlFixture(directory, external.settings());
+        Map<String, String> settings = new HashMap<>(external.settings());
+        settings.putAll(Map.of("LEVERET_MQTT", "true", "LEVERET_MQTT_PORT", "none", "LEVERET_MQTT_EXCHANGE", "topic"));
+        node = new ControlFixture(directory, settings);
         node.define(FeatureFlags.changeToEnable(Feature.QUEUE_PAUSE.flag()));
         node.define(FeatureFlags.changeToEnable(Feature.DIAGNOSIS_SILENCES.flag()));
         expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));

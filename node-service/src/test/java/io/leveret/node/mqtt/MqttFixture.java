@@ -47,7 +47,7 @@ abstract class MqttFixture {
     final int otherPort = ports.next();
     final int amqpPort = ports.next();
     final int stompPort = ports.next();
-    private final MemberAddress address =
+    final MemberAddress address =
             new MemberAddress(new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
     private final List<AutoCloseable> clients = new ArrayList<>();
     private NodeServer node;
@@ -70,8 +70,6 @@ abstract class MqttFixture {
                 directory.resolve("data").toString(),
                 "LEVERET_BIND",
                 "127.0.0.1",
-                "LEVERET_METRICS_PORT",
-                "none",
                 "LEVERET_AMQP_PORT",
                 "" + amqpPort));
         env.putAll(Map.of(
@@ -83,6 +81,7 @@ abstract class MqttFixture {
                 "true",
                 "LEVERET_STOMP_PORT",
                 "" + stompPort));
+        env.putIfAbsent("LEVERET_METRICS_PORT", "none");
         node = new NodeServer(NodeConfig.fromEnvironment(env));
         node.boot();
     }

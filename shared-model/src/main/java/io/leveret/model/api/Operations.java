@@ -17,6 +17,7 @@ public final class Operations {
         add("Health checks", HealthOperations.class);
         add("Queues", QueueOperations.class, MessageOperations.class);
         add("Exchanges", ExchangeOperations.class);
+        add("MQTT", MqttOperations.class);
         add("Silences", SilenceOperations.class);
         add("Bindings", BindingOperations.class);
         add("Connections", ConnectionOperations.class);

@@ -81,6 +81,10 @@ public enum Query {
             text("source_queue", "Selects the dead letters from this queue."),
             text("state", "Selects the messages in this state.", "ready", "unacked", "retrying", "delayed"),
             text("search", "Like text, but ignores letter case, surrounding whitespace and JSON escapes.")),
+    RETAINED(
+            text("filter", "An MQTT topic filter, such as sensors/+/state. Default: all topics."),
+            text("after", "Continues after this position, which is the previous response's next."),
+            integer("count", "The maximum number of messages, from 1 to 1000. Default: 100.")),
     SCENARIO(
             text("lose", "The nodes that fail, separated by commas. Set either lose, stop or lose-zone."),
             text("stop", "The nodes that stop gracefully, separated by commas."),

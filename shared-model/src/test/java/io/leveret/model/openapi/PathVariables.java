@@ -13,6 +13,7 @@ final class PathVariables {
             case "name" -> describeName(operation, root);
             case "vhost" -> "The name of the vhost. The default one is `/`, which a URL encodes as `%2F`.";
             case "node" -> "The name of the node, such as `rabbit1@localhost`.";
+            case "topic" -> "An MQTT topic without wildcards. A URL encodes each `/` as `%2F`.";
             case "user" -> "The name of the user.";
             case "exchange" -> "The name of the topic exchange.";
             case "source" -> "The name of the source exchange.";

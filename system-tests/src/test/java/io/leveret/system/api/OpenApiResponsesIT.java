@@ -16,6 +16,7 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.HealthOperations;
 import io.leveret.model.api.MessageOperations;
 import io.leveret.model.api.MigrationOperations;
+import io.leveret.model.api.MqttOperations;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.Operations;
@@ -235,7 +236,7 @@ class OpenApiResponsesIT {
                 QueueOperations.GROW,
                 QueueOperations.SHRINK);
         call(at(MessageOperations.MOVE).withBody("{'action':'move','destination':'invoices','rate':1}"));
-        call(MessageOperations.CANCEL_MOVE, QueueOperations.PAUSE);
+        call(MessageOperations.CANCEL_MOVE, QueueOperations.PAUSE, MqttOperations.DELETE_RETAINED);
         for (String kind : List.of("growing", "unroutable")) {
             call(SilenceOperations.set("shop", "orders", kind));
             call(SilenceOperations.clear("shop", "orders", kind));

@@ -9,6 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.junit.LeveretCluster;
 import io.leveret.system.harness.Cluster;
+import io.leveret.testing.MqttClient;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,7 @@ class ExtensionIT {
     @RegisterExtension
     static final LeveretCluster CLUSTER = LeveretCluster.ofNodes(1)
             .withSetting("LEVERET_HEARTBEAT", "17")
+            .withMqtt()
             .withPolicy("^订单", "{\"max-length\": 1}")
             .withPolicy("^订单 \"\\d", "{\"max-length\": 2}");
 
@@ -45,6 +47,13 @@ class ExtensionIT {
 
         try (Connection connection = Cluster.connectTo(port)) {
             assertThat(connection.createChannel().messageCount(QUEUE)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void servesMqtt() throws Exception {
+        try (MqttClient client = new MqttClient(CLUSTER.mqttPorts().get(0), MqttClient.V5).connect("c", true)) {
+            assertThat(client.subscribe("t", 1)).isEqualTo(1);
         }
     }
 

@@ -84,7 +84,7 @@ public final class ListingVerbs {
             Set.of("name", "type", "durable", "auto_delete", "internal", "arguments", "policy");
     private static final List<String> BINDING_COLUMNS =
             List.of("source_name", "source_kind", "destination_name", "destination_kind", "routing_key", "arguments");
-    private static final Set<String> CONNECTION_COLUMNS = Set.of(
+    static final Set<String> CONNECTION_COLUMNS = Set.of(
             "auth_mechanism",
             "channel_max",
             "channels",
@@ -188,7 +188,7 @@ public final class ListingVerbs {
                                 Option.flag("--local", "Lists only the queues whose leader is on the target node"),
                                 Option.flag(
                                         "--internal",
-                                        "Lists the broker's own queues instead: amq.standby and amq.delayed.*")),
+                                        "Lists the broker's own queues instead: amq.standby, amq.delayed.* and amq.mqtt.*")),
                 Verb.of(
                                 "list_unresponsive_queues",
                                 Group.MONITORING,
@@ -360,13 +360,19 @@ public final class ListingVerbs {
     /** Formats the protocol as an Erlang term: {@code {0,9,1}} for AMQP, or e.g. {@code {'STOMP',{1,2}}}. */
     private static String protocol(JsonNode connection) {
         String name = connection.path("protocol").asString("");
+        if (name.contains("MQTT")) {
+            return name.replace('-', ',').replaceFirst("(.*) (.*)", "{'$1',{$2}}");
+        }
         return name.contains("STOMP") ? name.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}") : "{0,9,1}";
     }
 
-    private static void printConnections(Invocation call, List<String> columns, JsonNode connections) {
+    static void printConnections(Invocation call, List<String> columns, JsonNode connections) {
         printRows(call, columns, connections, (connection, column) -> switch (column) {
             case "pid" -> ValueFormatter.toNode(Pids.ofConnection(connection));
             case "protocol" -> ValueFormatter.toNode(protocol(connection));
+            case "client_id" -> connection.path("client_properties").path(column);
+            case "conn_name" -> connection.path("name");
+            case "connection_state" -> connection.path("state");
             default -> connection.path(column);
         });
     }

@@ -3,6 +3,8 @@ package io.leveret.node.bridge.migration;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.MqttQueueNames;
+import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.bridge.plan.BridgeException;
@@ -80,9 +82,15 @@ public final class MigrationPlanner implements Planner {
         }
     }
 
-    /** Excludes exclusive queues, which belong to one connection, and streams, which cannot be emptied. */
+    /**
+     * Excludes exclusive queues, which belong to one connection, streams, which cannot be emptied, and delayed MQTT
+     * wills, which only RabbitMQ can cancel.
+     */
     private static boolean canMigrate(QueueDefinition queue) {
+        boolean isWill = MqttQueueNames.isDelayedWill(queue.name().value())
+                && queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument());
         return !queue.isExclusive()
+                && !isWill
                 && !QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }
 

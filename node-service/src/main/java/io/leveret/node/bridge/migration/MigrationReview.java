@@ -71,13 +71,13 @@ public final class MigrationReview {
                         protocol,
                         MigrationFinding.DIFFERENT,
                         "opens here only on nodes that have " + plugin + " enabled");
-            } else if (!KNOWN_LISTENERS.contains(protocol)) {
+            } else if (!KNOWN_LISTENERS.contains(protocol) && !MqttMigrationCheck.isMqtt(protocol)) {
                 addFinding(
                         "listeners",
                         json,
                         protocol,
                         MigrationFinding.IMPOSSIBLE,
-                        "its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only");
+                        "its clients cannot move, because Leveret speaks AMQP 0-9-1, STOMP and MQTT only");
             }
         }
         reviewAll("users", this::userNote);

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.discard;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.view.DiscardSummary;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
@@ -25,7 +26,8 @@ public final class DeletedQueueLog implements DefinitionsListener {
     static final int MAX_QUEUES_PER_REASON = 100;
 
     /** Generated names mean nothing once their queues are gone, so each prefix has one entry. */
-    private static final List<String> GENERATED_PREFIXES = List.of("amq.gen-", "spring.gen-", "stomp-subscription-");
+    private static final List<String> GENERATED_PREFIXES =
+            List.of("amq.gen-", "spring.gen-", "stomp-subscription-", MqttQueueNames.SUBSCRIPTION_PREFIX);
 
     private final NodeClock clock;
     private final Map<MessageOutcome, Map<QueueName, Total>> totals = new EnumMap<>(MessageOutcome.class);

@@ -1,6 +1,7 @@
 package io.leveret.node.clients.channel;
 
 import io.leveret.node.broker.auth.AuthorizationPendingException;
+import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.message.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -13,6 +14,11 @@ public interface ChannelContext {
 
     /** Returns the connection's name, followed by the channel number in parentheses. */
     String name();
+
+    /** Returns the value of the {@code protocol} label under which metrics count this channel's messages. */
+    default String protocolLabel() {
+        return LoginAttempts.AMQP;
+    }
 
     /** Sends an ack or nack for a publish or, if {@code isMultiple}, for all unconfirmed ones up to this tag. */
     void confirm(long tag, boolean isMultiple, boolean isConfirmed);

@@ -35,7 +35,7 @@ public final class OpenChannel {
         this.registry = registry;
         permit = context.admission()
                 .requestChannel(context.login().user(), context.vhost().name(), context.executor());
-        counters = new ChannelCounters(registry.totals());
+        counters = new ChannelCounters(registry.totals(), channel.protocolLabel());
         consumers = new ChannelConsumers(channel, context, counters);
         publisher = new ChannelPublisher(channel, context, counters, consumers);
         transaction = new ChannelTransaction(channel, context, publisher, consumers);
@@ -89,6 +89,7 @@ public final class OpenChannel {
                 channel.name(),
                 context.name(),
                 context.clientName(),
+                channel.protocolLabel(),
                 channel.number(),
                 context.vhost().name().value(),
                 context.login().user().value(),

@@ -2,6 +2,7 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TemporaryQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -15,6 +16,8 @@ final class RuntimeObjects {
 
     static boolean includes(QueueDefinition queue) {
         return queue.name().value().startsWith("amq.")
+                || MqttQueueNames.isSubscription(queue.name().value())
+                || queue.name().value().startsWith(MqttQueueNames.SHARED_PREFIX)
                 || queue.arguments().containsKey(PURPOSE_ARGUMENT)
                 || TemporaryQueues.includes(
                         queue.isExclusive(), queue.isDurable(), queue.isAutoDelete(), queue.arguments());

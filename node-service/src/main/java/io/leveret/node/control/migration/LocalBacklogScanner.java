@@ -48,6 +48,7 @@ final class LocalBacklogScanner {
         List<QueueBacklog> queues = image.definitions().vhosts().keySet().stream()
                 .flatMap(vhost -> image.definitions().allQueues(vhost).values().stream())
                 .filter(queue -> !queue.isExclusive() && QueueKind.of(queue.name()) != QueueKind.STANDBY)
+                .filter(queue -> !queue.kind().isCompacted())
                 .map(queue -> toBacklog(queue.name(), statsByQueue.get(queue.name())))
                 .toList();
         return new MigrationBacklog(queues, clients);
@@ -65,7 +66,8 @@ final class LocalBacklogScanner {
     private static RemainingClient toClient(ConnectionView connection) {
         Map<String, Object> properties = connection.clientProperties();
         return new RemainingClient(
-                String.valueOf(properties.getOrDefault("connection_name", properties.getOrDefault("product", ""))),
+                Objects.requireNonNullElse(
+                        connection.userProvidedName(), String.valueOf(properties.getOrDefault("product", ""))),
                 connection.peerHost() + ":" + connection.peerPort(),
                 connection.user(),
                 connection.vhost(),

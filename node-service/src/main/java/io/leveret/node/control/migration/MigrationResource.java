@@ -16,6 +16,7 @@ import io.leveret.node.bridge.migration.ExternalUserCheck;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationPlanner;
 import io.leveret.node.bridge.migration.MigrationReview;
+import io.leveret.node.bridge.migration.MqttMigrationCheck;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
@@ -68,18 +69,21 @@ public final class MigrationResource {
     private final Supplier<BridgeManager> bridges;
     private final Supplier<Authenticator> authenticator;
     private final Supplier<LocalDefinitions> localDefinitions;
+    private final Supplier<MqttMigrationCheck> mqttCheck;
 
     public MigrationResource(
             ResourceContext resources,
             NodeClock clock,
             Supplier<BridgeManager> bridges,
             Supplier<Authenticator> authenticator,
-            Supplier<LocalDefinitions> localDefinitions) {
+            Supplier<LocalDefinitions> localDefinitions,
+            Supplier<MqttMigrationCheck> mqttCheck) {
         this.resources = resources;
         this.clock = clock;
         this.bridges = bridges;
         this.authenticator = authenticator;
         this.localDefinitions = localDefinitions;
+        this.mqttCheck = mqttCheck;
     }
 
     public void addTo(Routes routes) {
@@ -156,6 +160,7 @@ public final class MigrationResource {
         Map<JsonNode, String> allErrors = plan.omissionReasons();
         allErrors.putAll(errors);
         List<MigrationFinding> findings = new ArrayList<>(snapshot.loginFindings);
+        findings.addAll(mqttCheck.get().findings(snapshot.definitions, snapshot.listeners));
         findings.addAll(new MigrationReview(
                         snapshot.definitions,
                         snapshot.queues,
@@ -179,8 +184,10 @@ public final class MigrationResource {
 
     /** Sums a field over all queues. Returns null if any queue lacks it, as when statistics are disabled. */
     private static @Nullable Long sum(JsonNode queues, String field) {
-        List<JsonNode> values =
-                queues.values().stream().map(element -> element.path(field)).toList();
+        List<JsonNode> values = queues.values().stream()
+                .filter(queue -> !queue.path("type").asString("").equals(MqttMigrationCheck.QOS0_QUEUE_TYPE))
+                .map(element -> element.path(field))
+                .toList();
         return queues.isArray() && values.stream().allMatch(JsonNode::isNumber)
                 ? Long.valueOf(values.stream().mapToLong(JsonNode::asLong).sum())
                 : null;

@@ -2,6 +2,7 @@ package io.leveret.node.control.migration;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.api.PeerOperations;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MigrationView;
 import io.leveret.model.view.MigrationView.MovingQueue;
@@ -154,6 +155,8 @@ final class MigrationStatus {
     private static MovingQueue rowWithoutLink(ClusterImage image, QueueBacklog queue) {
         if (QueueKind.of(queue.name()) == QueueKind.DELAY) {
             return idleRow(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
+        } else if (MqttQueueNames.isDelayedWill(queue.name())) {
+            return idleRow(queue.vhost(), queue.name(), "waiting", "RabbitMQ publishes a delayed will when it is due");
         }
         return image.definitions().queue(QueueName.of(queue.vhost(), queue.name())) == null
                 ? idleRow(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")

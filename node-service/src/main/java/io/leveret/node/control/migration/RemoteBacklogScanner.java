@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class RemoteBacklogScanner {
     private static final String CONNECTIONS_PATH = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
-            + "name,client_properties.connection_name,client_properties.product";
+            + "name,client_properties.connection_name,client_properties.product,client_properties.client_id";
     private static final String QUEUES_PATH =
             "/api/queues?columns=vhost,name,type,state,exclusive,auto_delete,messages_unacknowledged,messages_details.rate";
     private static final String EXCHANGES_PATH = "/api/exchanges?columns=vhost,name,type,messages_delayed";
@@ -190,7 +190,7 @@ final class RemoteBacklogScanner {
 
     private static RemainingClient toClient(JsonNode connection) {
         JsonNode properties = connection.path("client_properties");
-        String name = text(properties, "connection_name");
+        String name = text(properties, properties.has("connection_name") ? "connection_name" : "client_id");
         return new RemainingClient(
                 name.isEmpty() ? text(properties, "product") : name,
                 peerAddress(connection),

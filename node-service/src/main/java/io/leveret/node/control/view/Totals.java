@@ -1,5 +1,6 @@
 package io.leveret.node.control.view;
 
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
@@ -29,7 +30,12 @@ public final class Totals {
     private Totals() {}
 
     static MessageStats sumQueueStats(List<QueueReport> queues) {
-        return sum(queues.stream().map(QueueReport::stats).toList());
+        return sum(withoutStores(queues).map(QueueReport::stats).toList());
+    }
+
+    /** Omits the queues whose messages are state rather than a backlog, such as retained messages. */
+    private static Stream<QueueReport> withoutStores(List<QueueReport> queues) {
+        return queues.stream().filter(queue -> !QueueKind.of(queue.name()).isCompacted());
     }
 
     /** Sums the queues' counters, and adds those that only channels record, such as confirms and returns. */
@@ -161,7 +167,7 @@ public final class Totals {
 
     public static QueueTotals queueTotals(List<QueueReport> queues) {
         List<QueueFigures> queueStats =
-                queues.stream().map(QueueReport::figures).toList();
+                withoutStores(queues).map(QueueReport::figures).toList();
         return new QueueTotals(
                 sum(queueStats, QueueFigures::messages),
                 sumRates(queueStats, QueueFigures::messagesRate),

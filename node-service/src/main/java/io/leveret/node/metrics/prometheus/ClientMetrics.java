@@ -1,6 +1,5 @@
 package io.leveret.node.metrics.prometheus;
 
-import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.ClientTotals;
 import io.leveret.node.clients.ClientTotals.Total;
@@ -13,8 +12,6 @@ import java.util.stream.Stream;
 
 /** Writes the metrics of this node's connections and channels, including traffic to remote queues. Thread-safe. */
 record ClientMetrics(ClientTotals totals) {
-    private static final Labels AMQP_LABELS = Labels.of("protocol", LoginAttempts.AMQP);
-
     /** A channel's counters for one exchange or queue. */
     private record ChannelCounts<T>(ChannelStatistics channel, T counts) {}
 
@@ -160,16 +157,21 @@ record ClientMetrics(ClientTotals totals) {
     }
 
     private void writeGlobalPublishes(List<ChannelStatistics> channels, MetricsWriter out) {
-        long publishers = channels.stream()
-                .filter(stats -> stats.counters().published() > 0)
-                .count();
+        Function<String, Stream<ChannelStatistics>> channelsOf = protocol ->
+                channels.stream().filter(stats -> stats.protocolLabel().equals(protocol));
         out.general()
-                .labelled(List.of(totals), clientTotals -> AMQP_LABELS)
-                .gauge("rabbitmq_global_publishers", "Open channels that have published", clientTotals -> publishers)
+                .labelled(totals.protocols(), protocol -> Labels.of("protocol", protocol))
+                .gauge(
+                        "rabbitmq_global_publishers",
+                        "Open channels that have published",
+                        protocol -> (double) channelsOf
+                                .apply(protocol)
+                                .filter(stats -> stats.counters().published() > 0)
+                                .count())
                 .gauge(
                         "rabbitmq_global_consumers",
                         "Consumers of this node's clients",
-                        clientTotals -> consumerCount(channels))
+                        protocol -> consumerCount(channelsOf.apply(protocol).toList()))
                 .counter("rabbitmq_global_messages_received_total", "Publishes", sum(Total.PUBLISHED))
                 .counter(
                         "rabbitmq_global_messages_received_confirm_total",
@@ -192,7 +194,9 @@ record ClientMetrics(ClientTotals totals) {
 
     private void writeGlobalDeliveries(MetricsWriter out) {
         out.general()
-                .labelled(List.of(totals), clientTotals -> AMQP_LABELS.merge(QueueMetrics.QUEUE_TYPE_LABELS))
+                .labelled(
+                        totals.protocols(),
+                        protocol -> Labels.of("protocol", protocol).merge(QueueMetrics.QUEUE_TYPE_LABELS))
                 .counter(
                         "rabbitmq_global_messages_delivered_total",
                         "Deliveries and gets",
@@ -223,8 +227,10 @@ record ClientMetrics(ClientTotals totals) {
                         "rabbitmq_global_messages_acknowledged_total", "Messages that clients acked", sum(Total.ACKED));
     }
 
-    private static ToDoubleFunction<ClientTotals> sum(Total... summands) {
-        return clientTotals -> Stream.of(summands).mapToLong(clientTotals::get).sum();
+    private ToDoubleFunction<String> sum(Total... summands) {
+        return protocol -> Stream.of(summands)
+                .mapToLong(total -> totals.get(protocol, total))
+                .sum();
     }
 
     private static int consumerCount(List<ChannelStatistics> channels) {

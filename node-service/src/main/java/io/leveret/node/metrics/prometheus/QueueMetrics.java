@@ -1,5 +1,6 @@
 package io.leveret.node.metrics.prometheus;
 
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.clients.ClientTotals;
@@ -16,7 +17,10 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
     static final Labels QUEUE_TYPE_LABELS = Labels.of("queue_type", "rabbit_classic_queue");
 
     void write(Scrape scrape, MetricsWriter out) {
-        List<QueueMetricsSnapshot> queues = scrape.queues();
+        List<QueueMetricsSnapshot> queues = scrape.queues().stream()
+                .filter(queue -> !QueueKind.of(queue.name()).isCompacted())
+                .toList();
+        writeRetained(scrape.queues(), out.general());
         out.general().gauge("rabbitmq_queues", "Queues that this node leads", queues.size());
         out.family(MetricFamily.QUEUE_COARSE_METRICS)
                 .perObject(queues, QueueMetricsSnapshot::labels)
@@ -68,6 +72,17 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         Math::max);
         writeDiagnoses(queues, out.general());
         writeDeadLetters(out.general());
+    }
+
+    /** Retained messages have their own metric, so that they do not trigger alerts on the length or age of queues. */
+    private static void writeRetained(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
+        out.gauge(
+                "leveret_mqtt_retained_messages",
+                "Retained MQTT messages in the stores that this node leads",
+                queues.stream()
+                        .filter(queue -> QueueKind.of(queue.name()) == QueueKind.MQTT_RETAINED)
+                        .mapToDouble(QueueMetricsSnapshot::messages)
+                        .sum());
     }
 
     private static void writeDiagnoses(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {

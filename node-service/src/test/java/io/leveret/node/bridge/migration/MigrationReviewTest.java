@@ -60,9 +60,9 @@ class MigrationReviewTest {
         assertThat(review("""
                         {'users':[{'name':'guest'},{'name':'shop'}],
                          'parameters':[{'component':'shovel','vhost':'/','name':'s'}],
-                         'exchanges':[{'vhost':'/','name':'later','type':'x-unknown'}]}""", "[]", "[{'protocol':'amqp'},{'protocol':'mqtt'}]"))
+                         'exchanges':[{'vhost':'/','name':'later','type':'x-unknown'}]}""", "[]", "[{'protocol':'amqp'},{'protocol':'mqtt'},{'protocol':'stream'}]"))
                 .containsExactly(
-                        "listeners mqtt: not possible, its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only",
+                        "listeners stream: not possible, its clients cannot move, because Leveret speaks AMQP 0-9-1, STOMP and MQTT only",
                         "users guest: different, replaces the user of this name here, with its password and tags",
                         "users shop: same",
                         "parameters s: different, is added when the migration is finished, so that it does not work twice",

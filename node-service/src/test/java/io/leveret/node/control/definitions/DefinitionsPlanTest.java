@@ -274,6 +274,8 @@ class DefinitionsPlanTest {
             String export = node.get("/definitions?stable=true").body();
             channel.queueBind(
                     channel.queueDeclare("", false, false, true, Map.of()).getQueue(), "amq.fanout", "");
+            channel.queueDeclare("mqtt-subscription-deviceqos1", true, false, false, Map.of());
+            channel.queueBind("mqtt-subscription-deviceqos1", "amq.topic", "commands.#");
             assertThat(node.get("/definitions?stable=true").body())
                     .isEqualTo(export)
                     .doesNotContain("product_version");

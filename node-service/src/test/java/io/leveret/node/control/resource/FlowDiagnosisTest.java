@@ -252,6 +252,16 @@ class FlowDiagnosisTest {
     }
 
     @Test
+    void offlineMqttSessionNeedsNoConsumer() throws Exception {
+        fill("mqtt-subscription-deviceqos1", 10, Map.of());
+        fill("filled-later", 10, Map.of());
+        awaitDiagnosis("filled-later", DiagnosisKind.NO_CONSUMER);
+
+        assertThat(diagnoses()).doesNotContainKey("mqtt-subscription-deviceqos1");
+        channel.queueDelete("filled-later");
+    }
+
+    @Test
     void invalidSilencesAreRefused() throws Exception {
         String path = "/queues/%2F/loud/silences/";
         expect(404, node.ask("PUT", path + "growing", ""));

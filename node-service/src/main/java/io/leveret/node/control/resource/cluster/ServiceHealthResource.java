@@ -29,15 +29,19 @@ public final class ServiceHealthResource {
     private static final String LIMIT_REACHED = "node connection limit is reached";
 
     /** Regular expressions for the alternative names that RabbitMQ accepts for each protocol. */
-    private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
-            "amqp", "amqp0.*",
-            "amqp/ssl", "amqps",
-            "stomp", "stomp1[-._]?[012]",
-            "stomp/ssl", "stomps|stomp/tls",
-            "http/web-stomp", "web[-_]?stomp",
-            "https/web-stomp", "web[-_]?stomp/(ssl|tls)",
-            "http", "http1|http1\\.1|http_api|management|management_ui|ui",
-            "clustering", "cli|distribution");
+    private static final Map<String, String> PROTOCOL_ALIASES = Map.ofEntries(
+            Map.entry("amqp", "amqp0.*"),
+            Map.entry("amqp/ssl", "amqps"),
+            Map.entry("stomp", "stomp1[-._]?[012]"),
+            Map.entry("stomp/ssl", "stomps|stomp/tls"),
+            Map.entry("http/web-stomp", "web[-_]?stomp"),
+            Map.entry("https/web-stomp", "web[-_]?stomp/(ssl|tls)"),
+            Map.entry("mqtt", "mqtt[35][0-9._-]*"),
+            Map.entry("mqtt/ssl", "mqtts|mqtt[/+]tls"),
+            Map.entry("http/web-mqtt", "web[-_]?mqtt"),
+            Map.entry("https/web-mqtt", "web[-_]?mqtt/(ssl|tls)"),
+            Map.entry("http", "http1|http1\\.1|http_api|management|management_ui|ui"),
+            Map.entry("clustering", "cli|distribution"));
 
     private final ResourceContext resources;
     private final Supplier<ConnectionUsage> connections;

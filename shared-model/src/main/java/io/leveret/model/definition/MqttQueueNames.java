@@ -1,0 +1,21 @@
+package io.leveret.model.definition;
+
+/** Recognises the queues of MQTT clients by the names that RabbitMQ gives them. Deterministic. */
+public final class MqttQueueNames {
+    /** The client id and {@code qos0} or {@code qos1} follow. */
+    public static final String SUBSCRIPTION_PREFIX = "mqtt-subscription-";
+
+    /** The name and the filter of a shared subscription follow. Only Leveret has such queues. */
+    public static final String SHARED_PREFIX = "mqtt-shared-";
+
+    private MqttQueueNames() {}
+
+    public static boolean isSubscription(String queue) {
+        return queue.startsWith(SUBSCRIPTION_PREFIX) && (queue.endsWith("qos0") || queue.endsWith("qos1"));
+    }
+
+    /** Whether RabbitMQ would keep a delayed will in a queue of this name. Leveret has no such queues. */
+    public static boolean isDelayedWill(String queue) {
+        return queue.startsWith("mqtt-will-");
+    }
+}
