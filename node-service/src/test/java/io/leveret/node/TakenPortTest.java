@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes on one host may share a list of plugins, and so ask for the same STOMP port. */
+/** Nodes on one host may share a list of plugins, and so ask for the same STOMP or MQTT port. */
 @Timeout(120)
 class TakenPortTest {
     @Test
-    void aNodeStartsWithoutItsStompPortAndDoesNotListIt(@TempDir Path directory) throws Exception {
+    void startsWithoutTakenOptionalPortsAndDoesNotListThem(@TempDir Path directory) throws Exception {
         Iterator<Integer> ports = FreePorts.choose(6).iterator();
         MemberAddress address = new MemberAddress(
                 new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
@@ -34,6 +34,8 @@ class TakenPortTest {
                     Map.entry("LEVERET_BIND", "127.0.0.1"),
                     Map.entry("LEVERET_METRICS_PORT", "none"),
                     Map.entry("LEVERET_AMQP_PORT", ports.next().toString()),
+                    Map.entry("LEVERET_MQTT", "true"),
+                    Map.entry("LEVERET_MQTT_PORT", String.valueOf(taken.getLocalPort())),
                     Map.entry("LEVERET_STOMP", "true"),
                     Map.entry("LEVERET_STOMP_PORT", String.valueOf(taken.getLocalPort())),
                     Map.entry("LEVERET_WEB_STOMP", "true"),
@@ -44,7 +46,7 @@ class TakenPortTest {
                 assertThat(SignedRequests.send(address, "GET", "/control/node/listeners", "", "")
                                 .body())
                         .contains("\"amqp\"", "\"http/web-stomp\"")
-                        .doesNotContain("\"stomp\"");
+                        .doesNotContain("\"stomp\"", "\"mqtt\"");
             } finally {
                 node.abandon();
             }
