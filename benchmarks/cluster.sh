@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs three nodes and an admin until it is ended, with AMQP on PORT to PORT+2 and HTTP on PORT+10000, so that compare.py can
 # measure several builds or JVMs in one run. bin/prepare-node has made FOLDER, and bin/prepare-admin FOLDER/admin.
-# With STOMP=true, the nodes have STOMP from PORT+15000 on.
+# With STOMP=true, the nodes have STOMP from PORT+15000 on, and with MQTT=true, MQTT from PORT+16000 on.
 set -eu
 port=${1:?usage: benchmarks/cluster.sh PORT FOLDER}
 folder=${2:?usage: benchmarks/cluster.sh PORT FOLDER}
@@ -21,6 +21,7 @@ export LEVERET_SECRET LEVERET_INITIAL_MEMBERS="${members#,}" LEVERET_BIND=127.0.
 for each in $port $((port + 1)) $((port + 2)); do
   LEVERET_NODE_NAME=rabbit$each@localhost LEVERET_AMQP_PORT=$each LEVERET_DATA=$data/$each \
     LEVERET_STOMP=${STOMP:-false} LEVERET_STOMP_PORT=$((each + 15000)) \
+    LEVERET_MQTT=${MQTT:-false} LEVERET_MQTT_PORT=$((each + 16000)) \
     LEVERET_JAR=$folder/node-service.jar "$bin/run-node" &
   started="$started $!"
 done

@@ -29,6 +29,10 @@ class Broker(NamedTuple):
     specification: str  # for harness.started
     inter_node_ports: list[int]
 
+    def with_environment(self, assignments: str) -> "Broker":
+        name, address, command = self.specification.split("=", 2)
+        return self._replace(specification=f"{name}={address}={assignments} {command}")
+
 
 def install_perf_test() -> str:
     """Returns the class path."""

@@ -12,8 +12,10 @@ trap 'kill -9 $(grep -h . "$data"/*.pid) $epmd || true; wait; rm -rf "$data"' EX
 trap exit INT TERM
 
 (umask 377 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/.erlang.cookie")
-echo '[rabbitmq_management].' >"$data/plugins"
-[ "${STOMP:-}" != true ] || echo '[rabbitmq_management,rabbitmq_stomp].' >"$data/plugins"
+plugins=rabbitmq_management
+[ "${STOMP:-}" != true ] || plugins=$plugins,rabbitmq_stomp
+[ "${MQTT:-}" != true ] || plugins=$plugins,rabbitmq_mqtt
+echo "[$plugins]." >"$data/plugins"
 for each in $port $((port + 1)) $((port + 2)); do
   cat >"$data/$each.conf" <<CONF
 listeners.tcp.default = 127.0.0.1:$each
@@ -25,6 +27,7 @@ cluster_formation.classic_config.nodes.2 = rabbit$((port + 1))@localhost
 cluster_formation.classic_config.nodes.3 = rabbit$((port + 2))@localhost
 CONF
   [ "${STOMP:-}" != true ] || echo "stomp.listeners.tcp.1 = 127.0.0.1:$((each + 15000))" >>"$data/$each.conf"
+  [ "${MQTT:-}" != true ] || echo "mqtt.listeners.tcp.1 = 127.0.0.1:$((each + 16000))" >>"$data/$each.conf"
   RABBITMQ_NODENAME=rabbit$each@localhost RABBITMQ_DIST_PORT=$((each + 20000)) RABBITMQ_CONFIG_FILE=$data/$each.conf \
     RABBITMQ_MNESIA_BASE=$data/$each RABBITMQ_LOG_BASE=$data/$each RABBITMQ_PID_FILE=$data/$each.pid \
     RABBITMQ_ENABLED_PLUGINS_FILE=$data/plugins RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}' \

@@ -25,7 +25,14 @@ from tables import CHECKOUT, SECTIONS, Results, Section
 
 BASELINE = "Baseline"
 BASELINE_SECTIONS = ("startup", "saturation", "failover")
-REPEATED_ROWS = {"saturation": "warm CPU", "everyday": "the steady publisher", "rates": "CPU and latency"}
+REPEATED_ROWS = {
+    "saturation": "warm CPU",
+    "everyday": "the steady publisher",
+    "rates": "CPU and latency",
+    "mqtt": "messages",
+}
+# Failover gets its own clusters, so that the baseline, which skips sections, is as warm as the others.
+SEPARATE_SECTIONS = ("failover", "mqtt")
 
 
 def parse_options() -> argparse.Namespace:
@@ -93,7 +100,8 @@ def store(name: str, section: Section) -> None:
 
 
 def brokers_of(section: str, brokers: list[Broker]) -> list[Broker]:
-    return [each for each in brokers if each.name != BASELINE or section in BASELINE_SECTIONS]
+    names = [*tables.columns_of(section), *([BASELINE] if section in BASELINE_SECTIONS else [])]
+    return [each for each in brokers if each.name in names]
 
 
 def measure(
@@ -101,12 +109,14 @@ def measure(
 ) -> Results:
     results: Results = {}
     environment = describe_environment()
-    # Failover gets its own clusters, so that the baseline, which skips sections, is as warm as the others.
-    groups = [[each for each in options.sections if (each == "failover") == is_last] for is_last in (False, True)]
+    groups = [[each for each in options.sections if each not in SEPARATE_SECTIONS]]
+    groups += [[each] for each in options.sections if each in SEPARATE_SECTIONS]
     for round_number in range(1, options.rounds + 1):
         for group in filter(None, groups):
-            with closing(Comparison(class_path, options.turns, namespace)) as comparison:
-                comparison.start(brokers_of(group[0], brokers), START_INTERVAL_SECONDS if "startup" in group else 0)
+            members = brokers_of(group[0], brokers)
+            with closing(Comparison(members, class_path, options.turns, namespace)) as comparison:
+                if "mqtt" not in group:  # it starts a cluster for each scenario
+                    comparison.start(members, START_INTERVAL_SECONDS if "startup" in group else 0)
                 for index, name in enumerate(group):
                     print_progress(f"Section {name}, round {round_number} of {options.rounds}")
                     if name not in BASELINE_SECTIONS:

@@ -8,10 +8,12 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack, closing
 from functools import partial
+from pathlib import Path
 
 import compare
 import failover
 import harness
+import mqtt
 import scenarios
 import tables
 from harness import Cluster
@@ -22,6 +24,7 @@ from tables import FAILED, Row, Sample
 
 OUTPUT = tables.CHECKOUT / "target/benchmarks"
 TIMEOUT_SECONDS = 120
+MQTT_TIMEOUT_SECONDS = 240
 # Longer than the requests to new nodes take, so that each cluster gets them at the same age.
 START_INTERVAL_SECONDS = 13
 # Longer than a failover takes, so that no two compete for the CPU.
@@ -37,6 +40,10 @@ def print_progress(text: str) -> None:
     print(f"[{minutes:2}:{seconds:02}] {text}", file=sys.stderr, flush=True)
 
 
+def log_of(broker: Broker) -> Path:
+    return OUTPUT / f"{broker.name.replace(' ', '-')}.log"
+
+
 def delete_queues(cluster: Cluster) -> list[Sample]:
     cluster.delete_many([name for name in cluster.queue_names() if not name.startswith("amq.")])
     return []
@@ -50,7 +57,8 @@ def can_count_system_calls() -> bool:
 class Comparison:
     """Owns one new cluster of each broker, and runs sections on them. The caller must close it."""
 
-    def __init__(self, class_path: str, turns: int, namespace: Namespace | None) -> None:
+    def __init__(self, brokers: list[Broker], class_path: str, turns: int, namespace: Namespace | None) -> None:
+        self.brokers = brokers
         self.class_path = class_path
         self.turns = turns
         self.namespace = namespace
@@ -68,7 +76,7 @@ class Comparison:
             next_start = time.monotonic() + interval_seconds
             print_progress(f"Starting {broker.name}")
             resources = self.resources[broker.name] = ExitStack()
-            log = resources.enter_context((OUTPUT / f"{broker.name.replace(' ', '-')}.log").open("a"))
+            log = resources.enter_context(log_of(broker).open("a"))
             try:
                 self.clusters[broker.name] = resources.enter_context(harness.started(broker.specification, log))
             except (SystemExit, OSError) as error:
@@ -117,6 +125,16 @@ class Comparison:
                 time.sleep(FREEZE_INTERVAL_SECONDS)
             for name, measurement in measurements.items():
                 self.record(name, rows, measurement.collect(len(rows)))
+
+    def measure_alone(self, broker: Broker, rows: Sequence[Row], scenario: Scenario) -> None:
+        """Runs the scenario on a new cluster, and kills that, because it may stay busy long after its clients left."""
+        self.start([broker], interval_seconds=0)
+        if cluster := self.clusters.get(broker.name):
+            with closing(Measurement(partial(scenario, cluster), MQTT_TIMEOUT_SECONDS)) as measurement:
+                self.record(broker.name, rows, measurement.collect(len(rows)))
+        else:
+            self.record(broker.name, rows, [FAILED] * len(rows))
+        self.stop(broker.name)
 
     def saturate(self, rows: Sequence[Row], seconds: int, turns: int = 1) -> None:
         self.measure(rows, partial(scenarios.saturation, class_path=self.class_path, seconds=seconds), turns)
@@ -197,3 +215,17 @@ class Comparison:
                 self.measure_concurrently(rows, partial(scenarios.pause, fault=fault))
             else:
                 self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)
+
+    def run_mqtt(self) -> None:
+        brokers = [each.with_environment("MQTT=true") for each in self.brokers]
+        for broker in brokers:
+            self.measure_alone(broker, tables.MQTT_MESSAGES * self.turns, partial(mqtt.messages, turns=self.turns))
+        for rows, is_persistent in (tables.MQTT_CLEAN, False), (tables.MQTT_PERSISTENT, True):
+            for broker in brokers:
+                self.measure_alone(broker, rows, partial(mqtt.storms, is_persistent=is_persistent, log=log_of(broker)))
+        rows = tables.MQTT_RETAINED
+        for broker in brokers:
+            if broker.name == tables.LEVERET:
+                self.measure_alone(broker.with_environment("LEVERET_JAVA_OPTS=-Xmx256m"), rows, mqtt.retained)
+            else:
+                self.record(broker.name, rows, [scenarios.NOT_APPLICABLE] * len(rows))

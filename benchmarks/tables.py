@@ -92,6 +92,29 @@ PAUSES = [
 ]
 TIMELINE = Row("Confirms per tenth of a second around the freeze of a mirror", "")
 TIMELINE_TENTHS = range(-10, 190)
+MQTT_MESSAGES = [
+    Row("Saturation: CPU per message", "µs"),
+    Row("Saturation: messages per second (higher is better)", ""),
+    Row("1,000/s from one publisher: CPU per message", "µs"),
+    Row("1,000/s from 100 publishers: CPU per message", "µs"),
+]
+MQTT_CLEAN, MQTT_PERSISTENT = (
+    [
+        Row(f"{kind} sessions: 10,000 new devices connect and subscribe", "s"),
+        Row(f"{kind} sessions: they reconnect and subscribe", "s"),
+        Row(f"{kind} sessions: lapses of the routing lease", ""),
+        Row(f"{kind} sessions: live heap per device, sum of all nodes", "KiB"),
+    ]
+    for kind in ("Clean", "Persistent")
+)
+MQTT_RETAINED = [
+    Row("Retained: write 100,000 topics", "s"),
+    Row("Retained: a million random updates", "s"),
+    Row("Retained: peak size of a data directory", "MiB"),
+    Row("Retained: live heap of the largest node", "MiB"),
+    Row("Retained: subscribe to `#`, first and last value", "s"),
+    Row("Retained: the same from the kill of their leader", "s"),
+]
 
 # The rows of each section, with the sections in running order.
 SECTIONS = {
@@ -102,7 +125,12 @@ SECTIONS = {
     "services": [row for rows in SERVICES.values() for row in rows],
     "network": [SMALL_BATCHES, *BACKLOG, *LARGE_MESSAGES],
     "failover": PAUSES,
+    "mqtt": [*MQTT_MESSAGES, *MQTT_CLEAN, *MQTT_PERSISTENT, *MQTT_RETAINED],
 }
+
+
+def columns_of(section: str) -> Sequence[str]:
+    return (RABBITMQ_3, LEVERET) if section == "mqtt" else BROKERS
 
 
 def load(path: Path = RESULTS) -> Results:
@@ -134,7 +162,7 @@ def format_cell(samples: Sequence[Sample], unit: str) -> str:
     summary = summarize(samples)
     if isinstance(summary, str):
         return summary
-    numbers = (f"{value:,.{0 if value >= 9.95 else 1 if value >= 0.995 else 2}f}" for value in summary)
+    numbers = (f"{value:,.{0 if value >= 9.95 or value == 0 else 1 if value >= 0.995 else 2}f}" for value in summary)
     return f"{' / '.join(numbers)} {unit}".strip()
 
 
@@ -147,7 +175,8 @@ def format_table(results: Results, rows: Iterable[tuple[str, str, Row]], brokers
     return "\n".join(lines)
 
 
-def format_section(results: Results, section: str, brokers: Sequence[str] = BROKERS) -> str:
+def format_section(results: Results, section: str, brokers: Sequence[str] = ()) -> str:
+    brokers = brokers or columns_of(section)
     table = format_table(results, ((row.title, section, row) for row in SECTIONS[section]), brokers)
     return f"{table}\n\n{results[section]['conditions']}" if section in results else table
 
