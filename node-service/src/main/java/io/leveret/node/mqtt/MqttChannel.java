@@ -91,7 +91,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
         SubscriptionTable table = new SubscriptionTable();
         publishes = new PublishHandler(this, channel.publisher(), host.publisherBlocker(), table, out);
         deliveries = new DeliveryManager(this, channel.consumers(), table, out, services.settleTimeoutMillis());
-        queues = new SessionQueues(this, channel.queues());
+        queues = new SessionQueues(this);
         subscriptions = new SubscriptionHandler(this, queues, table, deliveries, out);
         expirySeconds = options.expirySeconds();
     }

@@ -13,7 +13,6 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.vhost.DeclarationBatch;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.clients.ConnectionContext;
-import io.leveret.node.clients.channel.ChannelQueues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,13 +34,12 @@ final class SessionQueues {
 
     private final SessionContext session;
     private final ConnectionContext context;
-    private final ChannelQueues queues;
+
     private CompletableFuture<Void> changes = CompletableFuture.completedFuture(null);
 
-    SessionQueues(SessionContext session, ChannelQueues queues) {
+    SessionQueues(SessionContext session) {
         this.session = session;
         this.context = session.connection();
-        this.queues = queues;
     }
 
     private QueueName name(int qos) {
@@ -171,7 +169,9 @@ final class SessionQueues {
             if (batch != null
                     && declarations.stream().allMatch(batch::addQueue)
                     && missing.stream().allMatch(batch::addBinding)) {
-                queues.commit(batch, isCommitted -> {
+                CompletionStage<Boolean> committed = batch.commit();
+                track(Stream.of(committed));
+                session.await(committed, isCommitted -> {
                     if (!isCommitted) {
                         declareIndividually(declarations, bindings);
                     }
@@ -187,7 +187,7 @@ final class SessionQueues {
         for (QueueDeclaration declaration : declarations) {
             steps.add(() -> session.withDefinitions(image -> {
                 if (image.queue(context.queueName(declaration.name())) == null) {
-                    queues.declare(declaration, declared -> {});
+                    awaitAll(Stream.of(context.vhost().declareQueue(declaration, context.owner())));
                 }
             }));
         }
@@ -285,13 +285,17 @@ final class SessionQueues {
     }
 
     private void awaitAll(Stream<CompletionStage<?>> stages) {
-        changes = CompletableFuture.allOf(Stream.concat(Stream.of(changes), stages)
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new));
+        track(stages);
         session.await(changes, ignored -> {});
     }
 
-    /** Completes, possibly with an error, when no deletion, unbinding or change of the expiry is in progress. */
+    private void track(Stream<CompletionStage<?>> stages) {
+        changes = CompletableFuture.allOf(Stream.concat(Stream.of(changes), stages)
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Completes, possibly with an error, when no change of the session's queues is in progress. */
     CompletionStage<Void> whenChangesEnded() {
         return changes;
     }

@@ -57,12 +57,9 @@ final class SubscriptionHandler {
     /** Consumes the stored queues, and returns whether there are any. */
     boolean resume(DefinitionsImage image) {
         List<Runnable> steps = new ArrayList<>();
-        for (int qos : List.of(0, 1)) {
-            if (queues.isStored(image, qos)) {
-                steps.add(() -> deliveries.consumeOwn(qos));
-            }
-        }
-        if (steps.isEmpty()) {
+        if (queues.isStored(image, 1)) {
+            steps.add(() -> deliveries.consumeOwn(1));
+        } else if (!queues.isStored(image, 0)) {
             return false;
         }
         for (TopicSubscription subscription : queues.storedSubscriptions(image)) {
@@ -74,6 +71,10 @@ final class SubscriptionHandler {
         }
         if (session.options().isPersistent()) {
             steps.add(() -> setExpiry(session.options().expirySeconds()));
+        }
+        if (queues.isStored(image, 0)) {
+            // Last, because its deliveries cannot be requeued if an earlier step refuses the connection.
+            steps.add(() -> deliveries.consumeOwn(0));
         }
         session.runFirst(steps);
         return true;

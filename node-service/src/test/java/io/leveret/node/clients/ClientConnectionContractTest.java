@@ -1,6 +1,5 @@
 package io.leveret.node.clients;
 
-import com.rabbitmq.client.AMQP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
