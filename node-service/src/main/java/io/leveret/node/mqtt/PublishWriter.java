@@ -24,6 +24,8 @@ final class PublishWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PublishWriter.class);
     private static final int DUP_FLAG = 8;
     private static final int RETAIN_FLAG = 1;
+    /** Separates the first packet ids of successive connections. */
+    private static final long ID_SPREAD = 40_507;
 
     private final SessionContext session;
     private final ChannelConsumers consumers;
@@ -39,6 +41,11 @@ final class PublishWriter {
         this.session = session;
         this.consumers = consumers;
         this.out = out;
+        // A resumed client may still acknowledge the ids of its previous connection, which must not settle other
+        // messages.
+        lastPacketId = session.options().isCleanStart()
+                ? 0
+                : Math.floorMod(session.connection().owner().hashCode() * ID_SPREAD, ConnectOptions.MAX_PACKET_ID);
     }
 
     int inFlightCount() {

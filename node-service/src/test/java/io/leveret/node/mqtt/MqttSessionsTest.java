@@ -73,6 +73,22 @@ class MqttSessionsTest extends MqttFixture {
     }
 
     @Test
+    void ignoresAckFromPreviousConnection() throws Exception {
+        MqttClient first = persistent("c", 600);
+        first.subscribe("t", 1);
+        publishNumbers(first, "t", 3, 0);
+        first.receive();
+        int staleId = first.expect(Type.PUBLISH).id();
+        first.disconnect();
+        MqttClient second = persistent("c", 600);
+        second.expect(Type.PUBLISH);
+        second.expect(Type.PUBLISH);
+        second.sendAck(Type.PUBACK, staleId, 0);
+        second.disconnect();
+        assertThat(receive(persistent("c", 600), 2)).containsExactly("1", "2");
+    }
+
+    @Test
     void limitsPersistentSessionsToQos1() throws Exception {
         MqttClient modern = socket(V5);
         assertThat(modern.tryConnect("c", false, SESSION_EXPIRY.of(60)).property(MAXIMUM_QOS))
