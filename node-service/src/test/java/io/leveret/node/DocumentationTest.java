@@ -49,6 +49,11 @@ class DocumentationTest {
                 read.addAll(found(READ, file));
             }
         }
+        // STOMP and MQTT share this reader, which appends to the name of either protocol.
+        Path reader = CHECKOUT.resolve("node-service/src/main/java/io/leveret/node/config/WebListeners.java");
+        for (String suffix : found(Pattern.compile("prefix \\+ \"(\\w+)\""), reader)) {
+            read.addAll(List.of("LEVERET_WEB_STOMP" + suffix, "LEVERET_WEB_MQTT" + suffix));
+        }
 
         assertThat(found(NAMED, CHECKOUT.resolve("docs/reference/configuration.md")))
                 .isEqualTo(read);
