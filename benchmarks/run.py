@@ -28,7 +28,7 @@ BASELINE_SECTIONS = ("startup", "saturation", "failover")
 REPEATED_ROWS = {
     "saturation": "warm CPU",
     "everyday": "the steady publisher",
-    "rates": "CPU and latency",
+    "rates": "each row",
     "mqtt": "messages",
 }
 # Failover gets its own clusters, so that the baseline, which skips sections, is as warm as the others.

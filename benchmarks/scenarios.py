@@ -129,8 +129,9 @@ def steady_rates(cluster: Cluster, class_path: str) -> Samples:
 
 def system_calls(cluster: Cluster, class_path: str, overloading_rates: list[int]) -> Samples:
     with harness.start_generator(class_path) as generator:
+        rates.measure(generator, cluster, rates.WARM_UP_RATE, seconds=1)  # compiles the generator
         for rate in tables.RATES:
-            yield FALLS_BEHIND if rate in overloading_rates else [rates.count_system_calls(generator, cluster, rate, 2)]
+            yield FALLS_BEHIND if rate in overloading_rates else [rates.count_system_calls(generator, cluster, rate)]
 
 
 def services(cluster: Cluster, class_path: str, rate: int, warm_up_seconds: int) -> Samples:

@@ -178,7 +178,7 @@ class Comparison:
         rows = [row for each in tables.RATES.values() for row in each]
         self.measure(rows, partial(scenarios.steady_rates, class_path=self.class_path), self.turns)
         if can_count_system_calls():
-            self.measure(list(tables.SYSTEM_CALLS.values()), count_system_calls)
+            self.measure(list(tables.SYSTEM_CALLS.values()), count_system_calls, self.turns)
         else:
             print_progress("  Skipped the rows of system calls: they need perf and root")
 
