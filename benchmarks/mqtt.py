@@ -183,7 +183,7 @@ def storms(cluster: Cluster, is_persistent: bool, log: Path) -> Samples:
         yield reconnection
         if cluster.name == LEVERET:
             yield [log.read_bytes().count(LEASE_LAPSE, log_start)]
-            yield [(sum(live_heap_kib(cluster)) - heap_before) / len(fleet.devices)]
+            yield [(sum(live_heap_kib(cluster)) - heap_before) / (len(reactor.clients) - len(fleet.probes))]
         else:
             yield from [NOT_APPLICABLE] * 2
 
