@@ -77,7 +77,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private long lastStepDownNanos;
     private int stepDownCount;
     private final RaftAdminClient adminClient;
-    private final TermCheck termCheck = new TermCheck(voter -> sendStaleRead(voter, Message.EMPTY));
+    private final TermCheck termCheck = new TermCheck(voter -> sendRemote(newStaleRead(voter, Message.EMPTY)));
 
     /** @param onResponse runs before each response that this Raft server sends; see {@link RaftAuthInterceptor} */
     LocalRaftServer(
@@ -290,7 +290,12 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     /** Queries a voter's state machine directly. Fails if the response is empty, and never throws. */
     CompletableFuture<ByteBuffer> query(RaftPeerId voter, ByteBuffer request) {
         return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(request)))
-                .thenCompose(message -> sendStaleRead(voter, message))
+                .thenCompose(message -> {
+                    // A failure leaves the connection open: overlapping queries would each abort the proposals on its
+                    // successor.
+                    rpc.addRaftPeers(currentVoters());
+                    return rpc.sendRequestAsyncUnordered(newStaleRead(voter, message));
+                })
                 .thenApply(reply -> {
                     if (!reply.isSuccess() || reply.getMessage().getContent().isEmpty()) {
                         throw new IllegalStateException(voter + " refused the query", reply.getException());
@@ -299,10 +304,10 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                 });
     }
 
-    private CompletableFuture<RaftClientReply> sendStaleRead(RaftPeerId voter, Message message) {
-        return sendRemote(newRequest(voter, RaftClientRequest.staleReadRequestType(0))
+    private RaftClientRequest newStaleRead(RaftPeerId voter, Message message) {
+        return newRequest(voter, RaftClientRequest.staleReadRequestType(0))
                 .setMessage(message)
-                .build());
+                .build();
     }
 
     /**
