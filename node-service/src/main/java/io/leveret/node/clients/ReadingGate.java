@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>the {@link PublishWindow} is full, until it is half empty;
  * <li>a publish waits for memory for its copies;
+ * <li>pipelined input waits for the login;
  * <li>an alarm blocks the connection;
  * <li>a channel has too many commands waiting, until it has none;
  * <li>a body waits for memory ({@link IncomingBodies});
  * <li>the client has too much unread data ({@link SlowClientMonitor}).
  * </ul>
  *
- * In the first two cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read
+ * In the first three cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read
  * undecoded. A connection that is closing is always read, because it waits for the client's close-ok.
  */
 public final class ReadingGate {
@@ -35,6 +36,7 @@ public final class ReadingGate {
     private boolean isReplaying;
     private long stopCount;
     private boolean isBodyWaiting;
+    private boolean isAwaitingLogin;
     private boolean isSlowReader;
     private boolean isWindowClosed;
     private boolean isBlocked;
@@ -124,6 +126,19 @@ public final class ReadingGate {
         scheduleResume();
     }
 
+    /** Pauses a connection whose client has sent as much as it may before its login has succeeded. */
+    public void pauseUntilLogin() {
+        isAwaitingLogin = true;
+        updateAutoRead();
+    }
+
+    public void onLoggedIn() {
+        if (isAwaitingLogin) {
+            isAwaitingLogin = false;
+            scheduleResume();
+        }
+    }
+
     private void scheduleResume() {
         scheduledResumes++;
         window.executor().execute(() -> {
@@ -137,12 +152,12 @@ public final class ReadingGate {
 
     /** Whether the connection must stop decoding frames. The remaining bytes are replayed when the pause ends. */
     public boolean isPaused() {
-        return !isClosing && (isWindowClosed || publishesAwaitingCopies > 0);
+        return !isClosing && (isWindowClosed || publishesAwaitingCopies > 0 || isAwaitingLogin);
     }
 
     /** Whether flow control is holding back a decoded publish, or bytes that have not been decoded yet. */
     boolean hasPausedInput(boolean hasBufferedBytes) {
-        boolean isReplayDue = isWindowClosed || scheduledResumes > (isReplaying ? 1 : 0);
+        boolean isReplayDue = isWindowClosed || isAwaitingLogin || scheduledResumes > (isReplaying ? 1 : 0);
         return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
     }
 

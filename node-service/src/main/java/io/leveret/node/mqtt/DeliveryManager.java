@@ -56,14 +56,17 @@ final class DeliveryManager {
         private final int qos;
         private final @Nullable String sharedKey;
         private final boolean isNoAck;
-        private boolean isHeld;
+        private boolean isHeld = true;
 
         QueueConsumer(String queue, int qos, @Nullable String sharedKey) {
             this.queue = queue;
             this.qos = qos;
             this.sharedKey = sharedKey;
             // Only an unsettled message can be rejected, and so counted, if it is too large for the client.
-            isNoAck = qos == 0 && session.options().maxPacketBytes() >= MqttConfig.MAX_PACKET_BYTES;
+            // A persistent session must get back what a connection has held, but not written.
+            isNoAck = qos == 0
+                    && !session.options().isPersistent()
+                    && session.options().maxPacketBytes() >= MqttConfig.MAX_PACKET_BYTES;
         }
 
         @Override
@@ -78,6 +81,11 @@ final class DeliveryManager {
                     updateHolds();
                 }
             }
+        }
+
+        @Override
+        public boolean isInitiallyHeld() {
+            return true;
         }
 
         void updateHold() {

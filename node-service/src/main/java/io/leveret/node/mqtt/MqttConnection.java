@@ -57,8 +57,10 @@ final class MqttConnection extends ClientConnection
     private @Nullable MqttException preLoginError;
     private String mechanism = "PLAIN";
     private int preLoginBytes;
-    private boolean isWaitingForLogin;
+
     private boolean isIdAssigned;
+    /** Whether the client has sent anything that is worth evicting another connection for after its socket has closed. */
+    private boolean hasPublished;
 
     private enum State {
         /** Waiting for CONNECT. */
@@ -102,15 +104,15 @@ final class MqttConnection extends ClientConnection
 
     @Override
     public boolean tryStartPacket(int bytes) {
-        if (state == State.LOGGING_IN && !isWaitingForLogin && preLoginBytes + bytes > MAX_PRE_LOGIN_BYTES) {
-            isWaitingForLogin = true;
-            readingGate.onBacklogChanged(true);
+        if (state == State.LOGGING_IN && preLoginBytes + bytes > MAX_PRE_LOGIN_BYTES) {
+            readingGate.pauseUntilLogin();
         }
-        return !isWaitingForLogin && !readingGate.isPaused();
+        return !readingGate.isPaused();
     }
 
     @Override
     public void onPacket(Packet packet) {
+        hasPublished |= packet.type() == MqttMessageType.PUBLISH;
         if (packet.type() == MqttMessageType.DISCONNECT) {
             decoder.close();
         }
@@ -240,10 +242,8 @@ final class MqttConnection extends ClientConnection
         }
         if (state == State.RUNNING && isDisconnected()) {
             drain(opened);
-        } else if (isWaitingForLogin) {
-            isWaitingForLogin = false;
-            readingGate.onBacklogChanged(false);
-            readingGate.replay();
+        } else {
+            readingGate.onLoggedIn();
         }
     }
 
@@ -286,7 +286,9 @@ final class MqttConnection extends ClientConnection
                     options == null ? "" : " of client '" + ClientLogin.sanitizeForLog(options.clientId()) + "'",
                     error.getMessage());
             out.sendError(error, channel != null && channel.isConnected());
-            shutDown(error.reason() == Reason.UNAVAILABLE || error.reason() == Reason.SHUTTING_DOWN);
+            shutDown(error.reason() == Reason.UNAVAILABLE
+                    || error.reason() == Reason.SHUTTING_DOWN
+                    || error.reason() == Reason.REFUSED);
         }
     }
 
@@ -308,7 +310,8 @@ final class MqttConnection extends ClientConnection
         if (channel == null) {
             onChannelClosed();
         } else {
-            channel.close(isNodeUnavailable, this::onChannelClosed);
+            // A blocked client gets no PINGRESP, so it reconnects through no fault of its own.
+            channel.close(isNodeUnavailable || readingGate.isBlocked(), this::onChannelClosed);
         }
     }
 
@@ -336,9 +339,9 @@ final class MqttConnection extends ClientConnection
             return;
         } else if (readingGate.isBlocked()) {
             abort("was closed by its client while a resource alarm blocked it, so its last publishes are dropped");
-        } else if (channel != null && (channel.isConnected() || decoder.packetCount() > 1)) {
+        } else if (channel != null && (channel.isConnected() || hasPublished)) {
             drain(channel);
-        } else if (preLoginPackets.isEmpty()) {
+        } else if (!hasPublished) {
             shutDown(false);
         }
     }

@@ -73,7 +73,6 @@ final class SubscriptionHandler {
             steps.add(() -> setExpiry(session.options().expirySeconds()));
         }
         if (queues.isStored(image, 0)) {
-            // Last, because its deliveries cannot be requeued if an earlier step refuses the connection.
             steps.add(() -> deliveries.consumeOwn(0));
         }
         session.runFirst(steps);

@@ -68,7 +68,7 @@ final class StompConnection extends ClientConnection
     private ConnectParameters params = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
     private boolean shouldSendConnected;
     private int preLoginBytes;
-    private boolean isWaitingForLogin;
+
     private @Nullable StompChannel channel;
 
     private enum State {
@@ -118,9 +118,8 @@ final class StompConnection extends ClientConnection
             in.skipBytes(allowed.readerIndex());
             if (isTruncated && state == State.NEW) {
                 close(FrameDecoder.tooLarge("CONNECT may have " + MAX_PRE_LOGIN_BYTES + " bytes."));
-            } else if (isTruncated && state == State.LOGGING_IN && !isWaitingForLogin) {
-                isWaitingForLogin = true;
-                readingGate.onBacklogChanged(true);
+            } else if (isTruncated && state == State.LOGGING_IN) {
+                readingGate.pauseUntilLogin();
             }
         }
         if (state != State.NEW && state != State.LOGGING_IN) {
@@ -259,9 +258,8 @@ final class StompConnection extends ClientConnection
         preLoginFrames.clear();
         if (state == State.RUNNING && isDisconnected()) {
             drain(newChannel);
-        } else if (isWaitingForLogin) {
-            readingGate.onBacklogChanged(false);
-            readingGate.replay();
+        } else {
+            readingGate.onLoggedIn();
         }
     }
 

@@ -35,6 +35,11 @@ public interface ChannelContext {
     /** Sends deliveries to one consumer. */
     interface DeliveryWriter {
         void write(long tag, boolean isRedelivered, Message message);
+
+        /** Whether the consumer starts {@linkplain ChannelConsumers#setHeld held}. */
+        default boolean isInitiallyHeld() {
+            return false;
+        }
     }
 
     /** False once the channel is closing or closed. */

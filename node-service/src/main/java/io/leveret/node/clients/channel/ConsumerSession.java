@@ -21,6 +21,9 @@ import java.util.ArrayDeque;
  * buffer.
  */
 final class ConsumerSession extends DeliverySession {
+    /** A hold may last, and its buffer is outside the message pool. */
+    private static final int MAX_HELD_BYTES = 4 << 10;
+
     private final Host host;
     private final ConnectionContext context;
     private final int channelNumber;
@@ -41,6 +44,10 @@ final class ConsumerSession extends DeliverySession {
 
     /** While set, deliveries are buffered, and the queue finds this consumer unwritable. */
     private volatile boolean isHeld;
+    /** Whether deliveries go back to the queue, because earlier ones did, and they would overtake those. */
+    private boolean isReturning;
+
+    private boolean isPausedByHold;
     /** Whether the consumer.created event has been published, and consumer.deleted has not. */
     private boolean isCreatedEventSent;
     /** Set when the queue has found this consumer unwritable, and is waiting for {@link Subscription#resume}. */
@@ -83,6 +90,7 @@ final class ConsumerSession extends DeliverySession {
         this.options = options;
         this.isNoAck = isNoAck;
         this.writer = channel.writerFor(options.consumerTag());
+        this.isHeld = writer.isInitiallyHeld();
     }
 
     @Override
@@ -117,8 +125,11 @@ final class ConsumerSession extends DeliverySession {
         Subscription subscription = subscription();
         if (isClosed()) {
             return;
+        } else if (isReturning && subscription != null) {
+            subscription.returnUndelivered(number);
         } else if (!isActive || isHeld || subscription == null) {
             buffered.add(new BufferedDelivery(number, message, isRedelivered));
+            returnExcess();
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
         } else if (!options.isNoAck() && host.isPrefetchReached()) {
@@ -148,6 +159,7 @@ final class ConsumerSession extends DeliverySession {
         if (isCancelled || isClosed()) {
             publishDeletedEvent();
         }
+        returnExcess();
         deliverBuffered();
     }
 
@@ -165,7 +177,40 @@ final class ConsumerSession extends DeliverySession {
             BufferedDelivery delivery = buffered.remove();
             deliver(delivery.number, delivery.message, delivery.isRedelivered);
         }
+        if (isPausedByHold && !isReturning && !isClosed()) {
+            isPausedByHold = false;
+            resume();
+        }
         onWritable();
+    }
+
+    /** Gives a large buffer back to the queue. Deliveries resume once those in flight have been given back too. */
+    private void returnExcess() {
+        Subscription subscription = subscription();
+        if (!isHeld
+                || !isActive
+                || options.isNoAck()
+                || subscription == null
+                || buffered.stream()
+                                .mapToLong(delivery -> delivery.message.memoryBytes())
+                                .sum()
+                        <= MAX_HELD_BYTES) {
+            return;
+        }
+        isReturning = true;
+        isPausedByHold = true;
+        pause();
+        buffered.forEach(delivery -> subscription.returnUndelivered(delivery.number));
+        buffered.clear();
+        // The response follows all deliveries that the queue has sent before the pause.
+        context.executor()
+                .atEndOfBatch(() -> queue.counts()
+                        .whenCompleteAsync(
+                                (counts, error) -> {
+                                    isReturning = false;
+                                    deliverBuffered();
+                                },
+                                context.executor()));
     }
 
     private void publishDeletedEvent() {
