@@ -22,7 +22,7 @@ public final class ChannelCounters implements PublishServices.PublishRecorder {
     /** Counts direct replies, and deliveries from queues that exceed the {@link #MAX_QUEUES} limit. */
     public final DeliveryCounts otherDeliveries = new DeliveryCounts();
 
-    private final Map<String, DeliveryCounts> byQueue = new HashMap<>();
+    private final Map<String, DeliveryCounts> byQueue = new HashMap<>(2);
     private final ClientTotals.Contribution contribution;
     private long publishedWithoutConfirm = Long.MAX_VALUE;
 

@@ -50,7 +50,7 @@ public final class IncomingBodies {
     private final PublishMemory memory;
     private final SerialExecutor executor;
     private final ReadingGate gate;
-    private final ArrayDeque<Claim> pendingClaims = new ArrayDeque<>();
+    private final ArrayDeque<Claim> pendingClaims = new ArrayDeque<>(0);
     private final List<Claim> incompleteClaims = new ArrayList<>();
     private @Nullable Claim waitingClaim;
     private int largeIncompleteCount;

@@ -182,7 +182,7 @@ final class DefinitionCodec {
 
     static QueueDefinition readQueue(RecordReader in) {
         return new QueueDefinition(
-                new QueueName(new VhostName(in.getText()), in.getText()),
+                new QueueName(new VhostName(in.getSharedText()), in.getSharedText()),
                 in.getFlag(),
                 in.getFlag(),
                 in.getFlag(),
@@ -199,7 +199,7 @@ final class DefinitionCodec {
     }
 
     static @Nullable QueueOwner readOwner(RecordReader in) {
-        return in.getFlag() ? new QueueOwner(new NodeName(in.getText()), in.getVarint(), in.getVarint()) : null;
+        return in.getFlag() ? new QueueOwner(new NodeName(in.getSharedText()), in.getVarint(), in.getVarint()) : null;
     }
 
     static void write(RecordWriter out, BindingDefinition binding) {
@@ -213,8 +213,8 @@ final class DefinitionCodec {
 
     static BindingDefinition readBinding(RecordReader in) {
         return new BindingDefinition(
-                new ExchangeName(new VhostName(in.getText()), in.getText()),
-                new Destination(in.getEnum(Kind.values()), in.getText()),
+                new ExchangeName(new VhostName(in.getSharedText()), in.getSharedText()),
+                new Destination(in.getEnum(Kind.values()), in.getSharedText()),
                 in.getText(),
                 FieldValueCodec.readTable(in));
     }

@@ -136,9 +136,13 @@ final class FieldValueCodec {
     private static Map<String, Object> readTable(RecordReader in, int depth) {
         checkDepth(depth);
         int count = in.getCount();
-        Map<String, Object> table = new LinkedHashMap<>();
+        if (count == 0) {
+            return Collections.emptyMap();
+        }
+        // Every node keeps a table for each queue and binding, and most have at most two entries.
+        Map<String, Object> table = count <= 2 ? new LinkedHashMap<>(4) : new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            putNullable(table, in.getText(), read(in, depth + 1));
+            putNullable(table, in.getSharedText(), read(in, depth + 1));
         }
         return Collections.unmodifiableMap(table);
     }

@@ -22,7 +22,7 @@ public final class IdRangeSet {
     private int count;
 
     public IdRangeSet() {
-        this(2);
+        this(1);
     }
 
     /** Creates an empty set with capacity for the given number of ranges. */

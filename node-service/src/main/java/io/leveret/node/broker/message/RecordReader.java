@@ -245,6 +245,11 @@ public final class RecordReader {
         return readUtf8(getCount());
     }
 
+    /** Reads and interns a string that many long-lived objects repeat, such as the name of a node or vhost. */
+    public String getSharedText() {
+        return getText().intern();
+    }
+
     /** See {@link RecordWriter#putShortText}. */
     public String getShortText() {
         return readUtf8(getByte());

@@ -27,7 +27,7 @@ public final class ChannelCommands {
     private final ConnectionContext context;
     private final Runner runner;
     private final Class<? extends RuntimeException> protocolErrors;
-    private final ArrayDeque<Object> backlog = new ArrayDeque<>();
+    private final ArrayDeque<Object> backlog = new ArrayDeque<>(1);
     private int backlogBytes;
     private long retainedBytes;
     private boolean isBacklogFull;

@@ -50,7 +50,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private final BiConsumer<IncomingPublish, RoutedMessage> dispatchCallback = this::dispatch;
     private final Runnable windowListener = this::scheduleBatchEnd;
     /** The queues that this channel has published to, which are notified when it closes. */
-    private final Map<QueueHandle, QueuePublishCounts> queues = new IdentityHashMap<>();
+    private final Map<QueueHandle, QueuePublishCounts> queues = new IdentityHashMap<>(1);
 
     private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 

@@ -32,7 +32,7 @@ final class ConsumerSession extends DeliverySession {
     private final SubscriptionOptions options;
     private final boolean isNoAck;
     private final ChannelContext.DeliveryWriter writer;
-    private final ArrayDeque<BufferedDelivery> buffered = new ArrayDeque<>();
+    private final ArrayDeque<BufferedDelivery> buffered = new ArrayDeque<>(1);
     /** The delivery count that {@link ChannelPrefetch} uses to serve consumers fairly. */
     long servedCount;
 

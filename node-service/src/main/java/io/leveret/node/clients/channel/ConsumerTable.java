@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The consumers of one channel, by tag. {@link AdmissionController} limits their number. Used on the event loop. */
 final class ConsumerTable {
     private final ConnectionContext context;
-    private final Map<String, ConsumerSession> sessions = new LinkedHashMap<>();
-    private final Map<String, AdmissionController.Permit> permits = new HashMap<>();
+    private final Map<String, ConsumerSession> sessions = new LinkedHashMap<>(2);
+    private final Map<String, AdmissionController.Permit> permits = new HashMap<>(2);
 
     ConsumerTable(ConnectionContext context) {
         this.context = context;

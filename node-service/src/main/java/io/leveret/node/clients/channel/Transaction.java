@@ -25,7 +25,7 @@ final class Transaction<P, S> {
     /** Maximum number of buffered operations. A commit of this size takes seconds. */
     static final int MAX_OPERATIONS = 1 << 17;
 
-    private final ArrayDeque<P> publishes = new ArrayDeque<>();
+    private final ArrayDeque<P> publishes = new ArrayDeque<>(0);
     private final List<PendingSettlement<S>> settlements = new ArrayList<>();
 
     private record PendingSettlement<S>(long tag, S source, long number, Settlement settlement) {}

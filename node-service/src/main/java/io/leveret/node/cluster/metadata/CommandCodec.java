@@ -472,6 +472,6 @@ public final class CommandCodec {
     }
 
     private static NodeName readNode(RecordReader in) {
-        return new NodeName(in.getText());
+        return new NodeName(in.getSharedText());
     }
 }

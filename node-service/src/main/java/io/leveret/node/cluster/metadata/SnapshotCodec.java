@@ -202,7 +202,7 @@ public final class SnapshotCodec {
     }
 
     private static QueuePlacement readPlacement(RecordReader in) {
-        QueueName queue = new QueueName(new VhostName(in.getText()), in.getText());
+        QueueName queue = new QueueName(new VhostName(in.getSharedText()), in.getSharedText());
         long incarnation = in.getVarint();
         long epoch = in.getVarint();
         String leader = in.getOptionalText();
@@ -213,7 +213,7 @@ public final class SnapshotCodec {
         List<Replica> replicas = new ArrayList<>();
         for (int remaining = in.getCount(); remaining > 0; remaining--) {
             replicas.add(new Replica(
-                    new NodeName(in.getText()),
+                    new NodeName(in.getSharedText()),
                     in.getVarint(),
                     in.getVarint(),
                     in.getFlag(),

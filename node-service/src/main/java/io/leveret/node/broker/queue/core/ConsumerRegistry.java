@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumerRegistry {
     /** All consumers, in subscription order. */
-    private final Set<SubscriptionState> consumers = new LinkedHashSet<>();
+    private final Set<SubscriptionState> consumers = new LinkedHashSet<>(2);
     /** All subscriptions that may have unacked deliveries, including cancelled ones and those for basic.get. */
-    private final Set<SubscriptionState> subscriptions = new LinkedHashSet<>();
+    private final Set<SubscriptionState> subscriptions = new LinkedHashSet<>(2);
 
     private final DeliveryScheduler scheduler = new DeliveryScheduler();
     /** Callbacks that notify on-demand bridges, such as federation links, when the consumers are gone. Usually null. */

@@ -28,7 +28,7 @@ final class DeliveryScheduler {
 
     private static final class PriorityGroup {
         final int priority;
-        final ArrayDeque<SubscriptionState> rotation = new ArrayDeque<>();
+        final ArrayDeque<SubscriptionState> rotation = new ArrayDeque<>(1);
         int memberCount;
 
         PriorityGroup(int priority) {

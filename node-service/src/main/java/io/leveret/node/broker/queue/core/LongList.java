@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** A list of long values without boxing. */
 final class LongList {
-    private long[] values = new long[16];
+    private long[] values = new long[2];
     private int size;
 
     void add(long value) {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * only grow when more than half of the entries are unsettled.
  */
 public final class UnsettledDeliveries {
-    private static final int INITIAL_CAPACITY = 8;
+    private static final int INITIAL_CAPACITY = 2;
     private static final int MAX_RETAINED_CAPACITY = 1024;
     /** Marks a settled entry in {@link #indexes}. Real message indexes start at 1. */
     private static final long SETTLED = 0;

@@ -23,7 +23,7 @@ public final class ReplicaLinks {
     /** Prefix of every frame, containing the queue's incarnation. */
     private final ByteBuffer framePrefix;
 
-    private final Map<Integer, PeerLink> links = new HashMap<>();
+    private final Map<Integer, PeerLink> links = new HashMap<>(4);
 
     public ReplicaLinks(long incarnation, SerialExecutor executor) {
         this.incarnation = incarnation;
