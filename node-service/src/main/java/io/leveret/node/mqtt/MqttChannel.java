@@ -206,7 +206,10 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
             case PUBLISH -> publishes.publish(packet);
             case PUBREL -> publishes.release(packet.id());
             case PUBACK, PUBREC, PUBCOMP -> deliveries.onAck(packet);
-            case SUBSCRIBE -> subscriptions.subscribe((MqttSubscribeMessage) packet.head());
+            case SUBSCRIBE ->
+                runFirst(List.of(
+                        () -> await(services.pacer().requestTurn(context.executor()), ignored -> {}),
+                        () -> subscriptions.subscribe((MqttSubscribeMessage) packet.head())));
             case UNSUBSCRIBE -> subscriptions.unsubscribe((MqttUnsubscribeMessage) packet.head());
             case PINGREQ -> out.sendPingResponse();
             case DISCONNECT ->

@@ -9,4 +9,12 @@ import io.leveret.node.broker.mqtt.SessionStore;
  * @param settleTimeoutMillis a connection is closed if a delivery stays unacknowledged for longer; 0 for no limit
  */
 public record MqttServices(
-        MqttConfig config, SessionStore sessions, Definitions definitions, long settleTimeoutMillis) {}
+        MqttConfig config,
+        SessionStore sessions,
+        Definitions definitions,
+        long settleTimeoutMillis,
+        SubscribePacer pacer) {
+    public MqttServices(MqttConfig config, SessionStore sessions, Definitions definitions, long settleTimeoutMillis) {
+        this(config, sessions, definitions, settleTimeoutMillis, new SubscribePacer());
+    }
+}
