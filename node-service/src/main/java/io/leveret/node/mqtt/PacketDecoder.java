@@ -26,6 +26,8 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
 
     private static final int INCOMPLETE = -1;
     private static final int QOS_BITS = 0x06;
+    private static final int DUP_BIT = 0x08;
+    private static final int TYPE_BITS = 0xf0;
     /** The bytes of a CONNECT up to and including its level, if the protocol name is "MQTT". */
     private static final int VERSION_BYTES = 7;
 
@@ -82,7 +84,7 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
 
     private boolean readHead(ByteBuf in) {
         int start = in.readerIndex();
-        int firstByte = in.readUnsignedByte();
+        int firstByte = withoutRedundantFlags(in.readUnsignedByte());
         MqttException.check(
                 (firstByte >> 4 == MqttMessageType.CONNECT.value()) == (packetCount == 0),
                 Reason.PROTOCOL_ERROR,
@@ -105,6 +107,13 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
             reservation = listener.reserve(payloadBytes, this);
         }
         return true;
+    }
+
+    /** Clears flags that carry no information, but which Netty refuses. MQTT 3.1 sets DUP on any resent packet, and both RabbitMQ and Mosquitto ignore the flags of an acknowledgement. */
+    private static int withoutRedundantFlags(int firstByte) {
+        int type = firstByte >> 4;
+        boolean isAck = type == MqttMessageType.PUBACK.value() || type == MqttMessageType.PUBREC.value() || type == MqttMessageType.PUBCOMP.value();
+        return firstByte & (isAck ? TYPE_BITS : ~DUP_BIT);
     }
 
     /** Checks the limits, and returns the size of the head after the fixed header. Moves the reader index. */

@@ -67,8 +67,6 @@ final class PublishHandler implements PublishResults.Sink {
         int qos = flags.qosLevel().value();
         int packetId = qos == 0 ? 0 : header.packetId();
         session.options().checkPublishQos(qos);
-        MqttException.check(
-                qos > 0 || !flags.isDup(), Reason.MALFORMED_PACKET, "a QoS 0 publish must not have the DUP flag");
         String key = resolveRoutingKey(header);
         boolean isDuplicate = qos == 2 && unreleased.get(packetId);
         blocker.onPublishStarted();

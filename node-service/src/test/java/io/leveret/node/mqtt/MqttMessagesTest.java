@@ -296,6 +296,18 @@ class MqttMessagesTest extends MqttFixture {
         }
     }
 
+    @Test
+    void ignoresRedundantFlags() throws Exception {
+        MqttClient client = socket(MqttClient.V3_1).connect("device", true);
+        client.write(HexFormat.of().parseHex("8a06000100017401")); // a resent SUBSCRIBE
+        client.expect(Type.SUBACK);
+        client.write(HexFormat.of().parseHex("6a020001")); // a resent PUBREL
+        client.expect(Type.PUBCOMP);
+        client.write(HexFormat.of().parseHex("42020001")); // a PUBACK with QoS 1
+        client.publish("t", "m", DUP);
+        assertThat(client.receive().text()).isEqualTo("m");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "empty topic, 3003000000, 0x90",
@@ -303,7 +315,6 @@ class MqttMessagesTest extends MqttFixture {
         "invalid UTF-8, 30040001ff00, 0x81",
         "QoS 3, 3606000174000100, 0x81",
         "packet id 0, 3206000174000000, 0x81",
-        "DUP with QoS 0, 380400017400, 0x81",
         "truncated topic, 3003000974, 0x81",
         "alias too high, 300700017403230011, 0x94",
         "unknown alias, 3006000003230001, 0x82",
