@@ -96,7 +96,7 @@ public record MqttSettings(
                 (int) capped(env, "LEVERET_MQTT_MAX_CONNECT_SIZE", 64 << 10, 1, MAX_CONNECT_BYTES),
                 queueType.equals("quorum"),
                 env.flag("LEVERET_MQTT_SPARKPLUG"),
-                (int) capped(env, "LEVERET_MQTT_MAX_SUBSCRIPTIONS", 1_000, 1, Integer.MAX_VALUE),
+                (int) capped(env, "LEVERET_MQTT_MAX_SUBSCRIPTIONS", 10_000, 1, Integer.MAX_VALUE),
                 capped(env, "LEVERET_MQTT_MAX_QOS0_BACKLOG", 100_000, 0, Integer.MAX_VALUE));
     }
 
