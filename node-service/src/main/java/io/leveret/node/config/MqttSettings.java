@@ -86,6 +86,8 @@ public record MqttSettings(
                         : capped(env, SESSION_EXPIRY, 86_400, 0, MqttConfig.NEVER_EXPIRES),
                 prefetch == 0 ? MAX_SHORT : prefetch,
                 (int) capped(env, "LEVERET_MQTT_TOPIC_ALIAS_MAXIMUM", 16, 0, MAX_SHORT),
+                // Paho for Java resends with the aliases of its previous connection, and then never recovers.
+                (int) capped(env, "LEVERET_MQTT_TOPIC_ALIAS_MAXIMUM", 0, 0, MAX_SHORT),
                 env.seconds("LEVERET_MQTT_LOGIN_TIMEOUT_SECONDS", 10),
                 (int) capped(
                         env,

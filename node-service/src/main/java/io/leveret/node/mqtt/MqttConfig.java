@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param anonymousLogin used for a CONNECT without credentials; null if that is refused
  * @param maxSessionExpirySeconds at most {@link #NEVER_EXPIRES}
+ * @param maxResumableTopicAliases the number offered to a client that may resend publishes on its next connection
  * @param usesQuorumQueues applies to the QoS 1 queues of persistent sessions, and to shared subscriptions
  * @param maxQos0Backlog the length limit of a new QoS 0 queue; 0 for no limit
  */
@@ -21,6 +22,7 @@ public record MqttConfig(
         long maxSessionExpirySeconds,
         int prefetch,
         int maxTopicAliases,
+        int maxResumableTopicAliases,
         Duration loginTimeout,
         int maxPacketBytes,
         int maxConnectBytes,

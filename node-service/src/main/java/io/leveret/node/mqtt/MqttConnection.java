@@ -253,7 +253,9 @@ final class MqttConnection extends ClientConnection
         PacketBuilder properties = new PacketBuilder();
         properties.putByte(MqttProperties.SESSION_EXPIRY_INTERVAL).putInt(accepted.expirySeconds());
         properties.putByte(MqttProperties.MAXIMUM_PACKET_SIZE).putInt(maxPacketBytes);
-        properties.putByte(MqttProperties.TOPIC_ALIAS_MAXIMUM).putShort(config.maxTopicAliases());
+        boolean mayResend = accepted.isPersistent() || !accepted.isCleanStart();
+        int aliases = mayResend ? config.maxResumableTopicAliases() : config.maxTopicAliases();
+        properties.putByte(MqttProperties.TOPIC_ALIAS_MAXIMUM).putShort(aliases);
         if (accepted.maxQos() < 2) {
             properties.putByte(MqttProperties.MAXIMUM_QOS).putByte(accepted.maxQos());
         }

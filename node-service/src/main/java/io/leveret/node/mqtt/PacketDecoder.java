@@ -112,7 +112,9 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
     /** Clears flags that carry no information, but which Netty refuses. MQTT 3.1 sets DUP on any resent packet, and both RabbitMQ and Mosquitto ignore the flags of an acknowledgement. */
     private static int withoutRedundantFlags(int firstByte) {
         int type = firstByte >> 4;
-        boolean isAck = type == MqttMessageType.PUBACK.value() || type == MqttMessageType.PUBREC.value() || type == MqttMessageType.PUBCOMP.value();
+        boolean isAck = type == MqttMessageType.PUBACK.value()
+                || type == MqttMessageType.PUBREC.value()
+                || type == MqttMessageType.PUBCOMP.value();
         return firstByte & (isAck ? TYPE_BITS : ~DUP_BIT);
     }
 

@@ -198,6 +198,16 @@ class MqttMessagesTest extends MqttFixture {
     }
 
     @Test
+    void offersTopicAliasesOnlyToClientsThatCannotResend() throws Exception {
+        assertThat(List.of(
+                        socket(V5).tryConnect("a", true),
+                        socket(V5).tryConnect("b", false),
+                        socket(V5).tryConnect("c", true, MqttProperty.SESSION_EXPIRY.of(60))))
+                .extracting(response -> response.property(TOPIC_ALIAS_MAXIMUM))
+                .containsExactly("16", "0", "0");
+    }
+
+    @Test
     void usesTopicAliasesInBothDirections() throws Exception {
         MqttClient client = client("c", TOPIC_ALIAS_MAXIMUM.of(1));
         client.subscribe("+", 1);
