@@ -371,7 +371,21 @@ class ClientConnectionContractTest {
 
     private void startMqtt(ListenerSettings settings, TlsConfig tlsConfig) {
         MqttConfig config = new MqttConfig(
-                null, false, "/", "amq.topic", 0, 10, 0, 0, Duration.ofMinutes(1), 1 << 20, 1 << 10, false, false, 10, 0);
+                null,
+                false,
+                "/",
+                "amq.topic",
+                0,
+                10,
+                0,
+                0,
+                Duration.ofMinutes(1),
+                1 << 20,
+                1 << 10,
+                false,
+                false,
+                10,
+                0);
         broker = new MemoryBroker(
                 2,
                 0,
