@@ -74,6 +74,7 @@
     <axe-core.version>4.11.1</axe-core.version>
     <!-- Carries Helm as a native library, so that the test of the chart needs no program. -->
     <helm-java.version>0.0.21</helm-java.version>
+    <paho.version>1.2.5</paho.version>
     <jspecify.version>1.0.1</jspecify.version>
     <archunit.version>1.5.1</archunit.version>
     <!-- Last Error Prone that runs on JDK 17. -->
@@ -118,6 +119,8 @@
       <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><version>${rabbitmq-http-client.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm-java.version}</version></dependency>
+      <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.client.mqttv3</artifactId><version>${paho.version}</version></dependency>
+      <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>${paho.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

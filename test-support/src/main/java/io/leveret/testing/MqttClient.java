@@ -163,12 +163,16 @@ public final class MqttClient implements AutoCloseable {
     }
 
     public int unsubscribe(String filter) throws IOException {
+        sendUnsubscribe(filter);
+        return expect(Type.UNSUBACK).code();
+    }
+
+    public void sendUnsubscribe(String filter) throws IOException {
         send(Type.UNSUBSCRIBE, 2, out -> {
             out.writeShort(nextId());
             writeProperties(out);
             MqttProperty.writeString(out, filter);
         });
-        return expect(Type.UNSUBACK).code();
     }
 
     public void sendAck(Type type, int id, int code) throws IOException {

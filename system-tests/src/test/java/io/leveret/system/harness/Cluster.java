@@ -259,11 +259,15 @@ public final class Cluster extends BrokerCluster {
 
     /** Open when the settings enable MQTT. */
     public int mqttPort(int node) {
-        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(0);
+        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(3)).get(0);
+    }
+
+    public int mqttTlsPort(int node) {
+        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(3)).get(2);
     }
 
     public int webMqttPort(int node) {
-        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(1);
+        return mqttPorts.computeIfAbsent(node, key -> FreePorts.choose(3)).get(1);
     }
 
     public int controlPort(int node) {
@@ -331,6 +335,7 @@ public final class Cluster extends BrokerCluster {
         if (settings.containsKey("LEVERET_MQTT") || settings.containsKey("LEVERET_WEB_MQTT")) {
             environment.put("LEVERET_MQTT_PORT", String.valueOf(mqttPort(node)));
             environment.put("LEVERET_WEB_MQTT_PORT", String.valueOf(webMqttPort(node)));
+            environment.computeIfPresent("LEVERET_MQTT_TLS_PORT", (name, any) -> String.valueOf(mqttTlsPort(node)));
         }
         if (!environment.containsKey("LEVERET_JAR")) {
             environment.put("LEVERET_JAR", Programs.node(programs));

@@ -134,6 +134,10 @@ final class Operator implements AutoCloseable {
         return text.get();
     }
 
+    Object runScript(String script, Object... arguments) {
+        return browser.executeScript(script, arguments);
+    }
+
     String address() {
         return browser.getCurrentUrl();
     }
