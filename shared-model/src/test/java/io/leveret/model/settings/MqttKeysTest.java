@@ -27,7 +27,8 @@ class MqttKeysTest {
     @BeforeEach
     void enablePlugins() throws IOException {
         env.put("LEVERET_CONFIG_DIR", directory.toString());
-        Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_stomp,rabbitmq_web_mqtt].");
+        Files.writeString(
+                directory.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_stomp,rabbitmq_web_mqtt].");
     }
 
     @Test
