@@ -53,6 +53,11 @@ public record SubscriptionOptions(
                 consumerId, consumerTag, isNoAck, isExclusive, prefetch, isPassive, arguments, purpose, name);
     }
 
+    /** Whether this consumes the QoS 1 messages of an MQTT session. Its tag is then the queue's name. */
+    public boolean isMqttSession() {
+        return consumerTag.startsWith("mqtt-subscription-") && consumerTag.endsWith("qos1");
+    }
+
     public static SubscriptionOptions forInspection() {
         return new SubscriptionOptions("control", "control", false, false, 0, true, Map.of(), Purpose.INSPECTION, null);
     }

@@ -66,7 +66,7 @@ final class ConsumerRegistry {
         subscriptions.add(subscription);
         if (!subscription.options().isPassive()) {
             consumers.add(subscription);
-            subscription.setActive(!isSingleActive || consumers.size() == 1);
+            subscription.setActive(isSingleActive ? consumers.size() == 1 : !hasPredecessor(subscription));
             scheduler.add(subscription);
         }
     }
@@ -89,7 +89,17 @@ final class ConsumerRegistry {
     }
 
     void remove(SubscriptionState subscription) {
-        subscriptions.remove(subscription);
+        if (subscriptions.remove(subscription) && subscription.options().isMqttSession()) {
+            selectActiveConsumer();
+        }
+    }
+
+    /** Whether an earlier connection of the same MQTT session may still hold messages, which must not be overtaken. */
+    private boolean hasPredecessor(SubscriptionState subscription) {
+        return subscription.options().isMqttSession()
+                && subscriptions.stream()
+                        .takeWhile(other -> other != subscription)
+                        .anyMatch(other -> other.options().isMqttSession());
     }
 
     void setSingleActive(boolean isSingleActive) {
@@ -122,7 +132,7 @@ final class ConsumerRegistry {
 
     private void setActive(@Nullable SubscriptionState active) {
         for (SubscriptionState subscription : consumers) {
-            subscription.setActive(!isSingleActive || subscription == active);
+            subscription.setActive(isSingleActive ? subscription == active : !hasPredecessor(subscription));
             scheduler.activate(subscription);
         }
     }

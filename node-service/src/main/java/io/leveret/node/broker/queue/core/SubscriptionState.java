@@ -37,7 +37,7 @@ final class SubscriptionState implements LeaderSubscription {
 
     /** Whether the consumer is in the delivery scheduler's round-robin rotation. Set by the scheduler. */
     boolean isInRotation;
-    /** False while another consumer is the queue's single active consumer. */
+    /** False while another consumer is the queue's single active consumer, or precedes this one in an MQTT session. */
     private boolean isActive = true;
 
     private boolean isClaimOffered;

@@ -283,6 +283,20 @@ class QueueLeaderTest {
     }
 
     @Test
+    void mqttSessionWaitsForDeliveriesOfItsPreviousConnection() {
+        SubscriptionOptions session =
+                new SubscriptionOptions("id", "mqtt-subscription-cqos1", false, false, 1, false, Map.of());
+        queue.client(passive(false), queue.loop);
+        Client previous = queue.client(session, queue.loop);
+        queue.publish("a", "b");
+        Client current = queue.client(session, queue.loop);
+        queue.inside(() -> previous.subscription.cancel());
+        assertThat(current.got).isEmpty();
+        queue.inside(() -> previous.subscription.close());
+        assertThat(current.got).containsExactly("1:a!");
+    }
+
+    @Test
     void theNextConsumerReplacesTheSingleActiveOne() {
         queue.configure(Map.of("x-single-active-consumer", true));
         Client one = queue.consume(1);
