@@ -9,6 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.model.PercentEncoding;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Pause;
 import io.leveret.system.harness.Schedule;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Queues, connections, policies and nodes come and go. Whenever all queues are deleted, each node must need as
+ * Queues, AMQP, MQTT and STOMP connections, policies and nodes come and go. Whenever all queues are deleted, each node must need as
  * much memory, and as many threads, file handles and files, as at the first such moment. To run it for hours, use {@code
  * -Dchurn.minutes=120 -Dchurn.round.seconds=600}.
  */
@@ -44,7 +46,8 @@ class ChurnIT {
     private static final Duration ROUND = Duration.ofSeconds(Long.getLong("churn.round.seconds", 60));
     private static final long SEED = Long.getLong("churn.seed", 1);
     private static final int NODES = 3;
-    private static final int CLIENTS = 4;
+    private static final List<Protocol> CLIENTS = List.of(
+            Protocol.AMQP, Protocol.AMQP, Protocol.AMQP, Protocol.AMQP, Protocol.MQTT, Protocol.MQTT, Protocol.STOMP);
     private static final int MESSAGES = 40;
     /** The rest of a client after each connection. */
     private static final long REST_MILLIS = Long.getLong("churn.rest.millis", 1_000);
@@ -78,10 +81,18 @@ class ChurnIT {
     private final AtomicLong queues = new AtomicLong();
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicLong interrupted = new AtomicLong();
+    /** The connections that did all their work in this round. */
+    private final Map<Protocol, Integer> completed = new ConcurrentHashMap<>();
     /** Clients hold the read lock while they work. To measure, the test takes the write lock. */
     private final ReadWriteLock work = new ReentrantReadWriteLock(true);
 
     private volatile boolean isOver;
+
+    private enum Protocol {
+        AMQP,
+        MQTT,
+        STOMP
+    }
 
     /** What one node needs. */
     private record Need(ClassHistogram heap, long residentBytes, long threads, long handles, long files) {
@@ -135,9 +146,11 @@ class ChurnIT {
     @Test
     void churnLeavesNothingBehind() throws Exception {
         String heap = "-Xms256m -Xmx256m -XX:+AlwaysPreTouch";
-        try (Cluster cluster = Cluster.start("churn", NODES, Map.of("LEVERET_JAVA_OPTS", heap))) {
-            List<Thread> clients = IntStream.range(0, CLIENTS)
-                    .mapToObj(each -> new Thread(() -> work(cluster, new Random(SEED + each)), "client-" + each))
+        try (Cluster cluster = Cluster.start(
+                "churn", NODES, Map.of("LEVERET_JAVA_OPTS", heap, "LEVERET_MQTT", "true", "LEVERET_STOMP", "true"))) {
+            List<Thread> clients = IntStream.range(0, CLIENTS.size())
+                    .mapToObj(each -> new Thread(
+                            () -> work(cluster, CLIENTS.get(each), new Random(SEED + each)), "client-" + each))
                     .toList();
             clients.forEach(Thread::start);
             try {
@@ -150,8 +163,10 @@ class ChurnIT {
                     disturb(cluster, random, round, Instant.now().plus(ROUND));
                     List<Need> now = measure(cluster);
                     System.out.printf(
-                            "%s round %d: %d queues, %d messages confirmed, %d times interrupted; %s%n",
-                            Instant.now(), round, queues.get(), confirmed.get(), interrupted.get(), now);
+                            "%s round %d: %d queues, %d messages confirmed, %d times interrupted, completed %s; %s%n",
+                            Instant.now(), round, queues.get(), confirmed.get(), interrupted.get(), completed, now);
+                    assertThat(completed).containsOnlyKeys(Protocol.values());
+                    completed.clear();
                     if (first.isEmpty()) {
                         first = now;
                         firstQueues = queues.get();
@@ -177,7 +192,7 @@ class ChurnIT {
     /** Changes the policy, and restarts nodes 2 and 3 in turn. Node 1 stays, so that a slow leak shows there. */
     private static void disturb(Cluster cluster, Random random, int round, Instant end) throws Exception {
         for (int step = 0; Instant.now().isBefore(end); step++) {
-            cluster.policy("churn", "^churn", POLICIES.get(random.nextInt(POLICIES.size())));
+            cluster.policy("churn", "churn", POLICIES.get(random.nextInt(POLICIES.size())));
             Pause.millis(10_000);
             if (step % STEPS_PER_RESTART == STEPS_PER_RESTART / 2) {
                 int node = 2 + (round + step / STEPS_PER_RESTART) % 2;
@@ -211,22 +226,27 @@ class ChurnIT {
         }
     }
 
-    /** Deletes the queues that interrupted clients have left. @return how many there were */
+    /** Deletes the queues that interrupted clients have left. @return their number, plus that of the remaining MQTT client ids */
     private static int deleteAll(Cluster cluster) throws Exception {
-        JsonNode left = cluster.get("/api/queues/%2F");
-        for (JsonNode each : left) {
-            cluster.api("DELETE", "/api/queues/%2F/" + each.path("name").asString(), "");
+        int left = 0;
+        for (JsonNode queue : cluster.get("/api/queues/%2F")) {
+            String name = queue.path("name").asString();
+            if (name.equals("amq.mqtt.sessions")) {
+                left += queue.path("messages").asInt(1);
+            } else if (!name.equals("amq.mqtt.retained")) {
+                cluster.api("DELETE", "/api/queues/%2F/" + PercentEncoding.encode(name), "");
+                left++;
+            }
         }
-        return left.size();
+        return left;
     }
 
-    private void work(Cluster cluster, Random random) {
+    private void work(Cluster cluster, Protocol protocol, Random random) {
         while (!isOver) {
             work.readLock().lock();
-            try (Connection connection = cluster.connect(1 + random.nextInt(NODES))) {
-                for (int i = 0; i < 5; i++) {
-                    use(connection, random);
-                }
+            try {
+                runClient(cluster, protocol, random);
+                completed.merge(protocol, 1, Integer::sum);
             } catch (IOException | TimeoutException | ShutdownSignalException e) {
                 interrupted.incrementAndGet();
             } catch (Exception e) {
@@ -236,6 +256,25 @@ class ChurnIT {
             }
             Pause.millis(random.nextLong(2 * REST_MILLIS + 1));
         }
+    }
+
+    private void runClient(Cluster cluster, Protocol protocol, Random random) throws Exception {
+        int node = 1 + random.nextInt(NODES);
+        if (protocol == Protocol.AMQP) {
+            try (Connection connection = cluster.connect(node)) {
+                for (int i = 0; i < 5; i++) {
+                    use(connection, random);
+                }
+            }
+            return;
+        }
+        String name = "churn-" + queues.incrementAndGet();
+        if (protocol == Protocol.MQTT) {
+            ProtocolChurn.useMqtt(cluster.mqttPort(node), name, random);
+        } else {
+            ProtocolChurn.useStomp(cluster.stompPort(node), name, random);
+        }
+        confirmed.addAndGet(ProtocolChurn.MESSAGES);
     }
 
     private void use(Connection connection, Random random) throws Exception {
