@@ -7,6 +7,7 @@ import io.leveret.system.harness.RabbitMqCluster;
 import io.leveret.system.harness.Release;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -47,10 +48,13 @@ enum Broker {
             return RabbitMqCluster.start(lab, Scene.NODES, version);
         }
         return startLeveret(
-                lab, this == LEVERET ? BrokerCluster.HOME : Release.of(version).build());
+                lab, this == LEVERET ? BrokerCluster.HOME : Release.of(version).build(), Map.of());
     }
 
-    static Cluster startLeveret(Lab lab, Path checkout) throws IOException, InterruptedException {
-        return Cluster.startFrom(checkout, "faults", Scene.NODES, Map.of("LEVERET_DISK_FREE_LIMIT", "20MB"), lab);
+    static Cluster startLeveret(Lab lab, Path checkout, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("LEVERET_DISK_FREE_LIMIT", "20MB");
+        return Cluster.startFrom(checkout, "faults", Scene.NODES, all, lab);
     }
 }

@@ -7,6 +7,7 @@ import io.leveret.system.harness.Programs;
 import io.leveret.system.harness.Release;
 import io.leveret.system.harness.Requirement;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +44,21 @@ final class Testbed {
         }
     }
 
+    /** Starts a cluster of this checkout with further settings, unless one is running. */
+    Cluster ensureRunningWith(Map<String, String> settings) throws IOException, InterruptedException {
+        if (cluster == null) {
+            reset(Broker.LEVERET);
+            cluster = Broker.startLeveret(lab(), BrokerCluster.HOME, settings);
+        }
+        return (Cluster) cluster;
+    }
+
     /** Starts a cluster of the last release, whose nodes run this checkout after their next start. */
     void startBeforeUpgrade() throws IOException, InterruptedException {
         reset(Broker.LEVERET);
         // Preparing the build on first use would keep a node down for so long that its clients' queues expire.
         Programs.node(BrokerCluster.HOME);
-        Cluster released = Broker.startLeveret(lab(), Release.last().build());
+        Cluster released = Broker.startLeveret(lab(), Release.last().build(), Map.of());
         released.useProgramsOf(BrokerCluster.HOME);
         cluster = released;
     }

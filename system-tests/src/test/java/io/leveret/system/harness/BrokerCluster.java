@@ -136,7 +136,8 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
     private void deleteEach(String list) throws Exception {
         for (JsonNode each : get(list)) {
             String name = each.path("name").asString();
-            boolean isPredeclared = list.contains("exchanges") && (name.isEmpty() || name.startsWith("amq."));
+            boolean isPredeclared = (list.contains("exchanges") && (name.isEmpty() || name.startsWith("amq.")))
+                    || name.startsWith("amq.mqtt.");
             // An exclusive queue goes with its connection.
             if (!isPredeclared && !each.path("exclusive").asBoolean(false)) {
                 String path = list + "/" + PercentEncoding.encode(name);

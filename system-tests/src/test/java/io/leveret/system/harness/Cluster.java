@@ -3,6 +3,7 @@ package io.leveret.system.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
+import io.leveret.system.harness.BrokerCluster.Answer;
 import io.leveret.testing.ErrorLines;
 import io.leveret.testing.FreePorts;
 import java.io.File;
@@ -61,6 +62,7 @@ public final class Cluster extends BrokerCluster {
     private int founders;
 
     private boolean hasAdmin = true;
+    private boolean hasWitness;
 
     private List<String> zones = List.of();
 
@@ -142,6 +144,14 @@ public final class Cluster extends BrokerCluster {
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster(name, count, settings, null);
         cluster.hasAdmin = false;
+        return started(cluster);
+    }
+
+    /** As {@link #start}, with two brokers, and a witness as node 3. */
+    public static Cluster startWithWitness(String name, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, 3, settings, null);
+        cluster.hasWitness = true;
         return started(cluster);
     }
 
@@ -320,6 +330,9 @@ public final class Cluster extends BrokerCluster {
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
         environment.putAll(discovery);
+        if (hasWitness && node == 3) {
+            environment.put("LEVERET_ROLE", "witness");
+        }
         if (!zones.isEmpty()) {
             environment.put("LEVERET_ZONE", zones.get(node - 1));
         }
@@ -540,6 +553,13 @@ public final class Cluster extends BrokerCluster {
                 secret.toString(),
                 "LEVERET_CONTROL",
                 host(node) + ":" + controlPort(node));
+    }
+
+    /** Runs leveretctl against a node, asserts that it succeeds, and returns its output. */
+    public String ctlOrFail(int node, String... words) throws Exception {
+        Output output = ctl(node, words);
+        assertThat(output.code()).as("%s", output).isZero();
+        return output.out();
     }
 
     /** Runs leveretctl against a node. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.system.devices.MqttScenario;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Release;
@@ -90,7 +91,7 @@ class UpgradeIT {
     private void start(Release release) throws Exception {
         formerVersion = release.version();
         former = release.build();
-        cluster = Cluster.startFrom(former, "upgrade", NODES);
+        cluster = Cluster.startFrom(former, "upgrade", NODES, MqttScenario.SETTINGS, null);
         cluster.useZones(ZONES);
         cluster.policy("all", "^all", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         for (int node = 1; node <= NODES; node++) {
@@ -182,6 +183,7 @@ class UpgradeIT {
         answers.expectKept();
         state.expectWhole();
         own.expectConverted();
+        expectMqtt();
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());
@@ -274,6 +276,15 @@ class UpgradeIT {
             assertThat(cluster.ctl(1, "set_silence", QUORUM, "growing").err())
                     .contains("diagnosis_silences is disabled");
         }
+        if (newFlags.contains("mqtt")) {
+            try (MqttScenario mqtt = new MqttScenario()) {
+                mqtt.expectUnavailable(cluster.mqttPort(1));
+            }
+            assertThat(cluster.directory().resolve("rabbit1.log"))
+                    .content(StandardCharsets.UTF_8)
+                    .contains("MQTT needs the feature flag mqtt");
+            assertThat(cluster.get("/api/queues").findValuesAsString("name")).noneMatch(name -> name.contains("mqtt"));
+        }
         expectTransactionAtOldLeader();
         expectTools(former, 1);
         expectTools(PRESENT, 3);
@@ -281,6 +292,16 @@ class UpgradeIT {
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
                 .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
+    }
+
+    /** Nodes 1 and 2 have started before the flag was enabled. */
+    private void expectMqtt() throws Exception {
+        try (MqttScenario mqtt = new MqttScenario()) {
+            mqtt.createSession(cluster.mqttPort(1), "monitor", "status/+");
+            mqtt.connectDevice(cluster.mqttPort(2), "a").close();
+            MqttScenario.expectMessages(mqtt.resumeSession(cluster.mqttPort(3), "monitor"), "a online", "a offline");
+            assertThat(mqtt.retained(cluster.mqttPort(1), "#")).containsExactly("a offline");
+        }
     }
 
     /** A new node must not flag the publish as a possible retry, which the old leader could not decode. */

@@ -1,0 +1,230 @@
+package io.leveret.system.devices;
+
+import static io.leveret.testing.MqttClient.RETAIN;
+import static io.leveret.testing.MqttClient.V5;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.system.devices.Device.Behaviour;
+import io.leveret.system.devices.FleetHistory.Guarantee;
+import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Pause;
+import io.leveret.testing.MqttClient;
+import io.leveret.testing.MqttPacket;
+import io.leveret.testing.MqttProperty;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
+
+/** Runs {@link Device}s and their subscribers: a persistent session and a member of a shared subscription on each node, a session that stays offline until the end, and a client that keeps reading the retained values. {@link FleetHistory} has the rules. Not thread-safe. */
+public final class Fleet implements AutoCloseable {
+    private static final String GROUP = "group";
+    private static final String ARCHIVE = "archive";
+    /** Sorts after all devices, so it is the last retained message of a subscription. */
+    private static final String END = "~end";
+
+    private final FleetContext context;
+    private final FleetHistory history;
+    private final Random random;
+    private final String filter;
+    private final List<String> liveSubscribers = new ArrayList<>(List.of(GROUP));
+    private final List<Device> steadyDevices = new ArrayList<>();
+    private final List<Future<?>> deviceTasks = new ArrayList<>();
+    private final List<Future<?>> subscriberTasks = new ArrayList<>();
+    private final AtomicInteger retainedReads = new AtomicInteger();
+    private volatile boolean areDevicesStopped;
+    private volatile boolean areSubscribersStopped;
+
+    public Fleet(Cluster cluster, int nodes, long seed) {
+        context = new FleetContext(cluster, nodes);
+        history = context.history;
+        random = new Random(seed);
+        filter = context.prefix + "#";
+    }
+
+    public void start() throws IOException {
+        try (MqttClient client = open().connect("setup", true)) {
+            client.publish(context.prefix + END, END, 1 | RETAIN);
+        }
+        history.addSubscriber(ARCHIVE, Guarantee.EXACT);
+        createSession(ARCHIVE, filter);
+        history.addSubscriber(GROUP, Guarantee.UNORDERED);
+        for (int i = 0; i < context.nodes; i++) {
+            String name = "subscriber" + i;
+            history.addSubscriber(name, Guarantee.ORDERED);
+            liveSubscribers.add(name);
+            startSubscriber(name, name, i, filter);
+            startSubscriber(GROUP, "member" + i, i, "$share/" + GROUP + "/" + filter);
+        }
+        subscriberTasks.add(context.start(this::pollRetained));
+        steadyDevices.addAll(startDevices(Behaviour.STEADY, 4 * context.nodes));
+        startDevices(Behaviour.ROAMING, 4);
+        startDevices(Behaviour.STRANDED, 2 * context.nodes);
+        long seed = random.nextLong();
+        deviceTasks.add(context.start(() -> {
+            Random seeds = new Random(seed);
+            for (int i = 0; !areDevicesStopped; i++) {
+                new Device(context, Behaviour.VANISHING, i, seeds.nextLong()).run(() -> areDevicesStopped);
+            }
+        }));
+    }
+
+    /** Opens a socket to any node, with a long timeout. For use outside the fault. */
+    private MqttClient open() throws IOException {
+        int node = 1 + random.nextInt(context.nodes);
+        return new MqttClient(new Socket(context.cluster.host(node), context.cluster.mqttPort(node)), V5)
+                .withLogin("guest", "guest");
+    }
+
+    private MqttClient openSession(String clientId) throws IOException {
+        return open().connect(clientId, false, MqttProperty.SESSION_EXPIRY.of(3_600));
+    }
+
+    private void createSession(String clientId, String subscription) throws IOException {
+        try (MqttClient client = openSession(clientId)) {
+            assertThat(client.subscribe(subscription, 1 | MqttClient.NO_RETAINED))
+                    .isOne();
+            history.onSessionStored(clientId);
+            client.disconnect();
+        }
+    }
+
+    private List<Device> startDevices(Behaviour behaviour, int count) {
+        List<Device> devices = IntStream.range(0, count)
+                .mapToObj(i -> new Device(context, behaviour, i, random.nextLong()))
+                .toList();
+        devices.forEach(device -> deviceTasks.add(context.start(() -> device.run(() -> areDevicesStopped))));
+        return devices;
+    }
+
+    private void startSubscriber(String name, String clientId, int index, String subscription) throws IOException {
+        createSession(clientId, subscription);
+        Connector connector = new Connector(context, clientId, index, true);
+        // Return before a silent node is declared down, while it still holds deliveries.
+        connector.setReadTimeout(1_000);
+        subscriberTasks.add(context.start(() -> {
+            while (!areSubscribersStopped) {
+                try (MqttClient client = connector.connect(false)) {
+                    consume(client, report -> history.onDelivered(name, report));
+                } catch (IOException e) {
+                    connector.log("failed: " + e.getMessage());
+                }
+            }
+        }));
+    }
+
+    /** Receives reports until the end marker. */
+    private static void consume(MqttClient client, Consumer<Report> handler) throws IOException {
+        while (true) {
+            MqttPacket message = client.expect(MqttPacket.Type.PUBLISH);
+            if (message.text().equals(END)) {
+                return;
+            }
+            handler.accept(Report.parse(message.text()));
+            client.sendAck(MqttPacket.Type.PUBACK, message.id(), 0);
+        }
+    }
+
+    private void pollRetained() {
+        Connector connector = new Connector(context, "dashboard", 1, false);
+        while (!areSubscribersStopped) {
+            try (MqttClient client = connector.connect(false)) {
+                readRetained(client, history.minRetained());
+            } catch (IOException e) {
+                connector.log("failed: " + e.getMessage());
+            }
+            Pause.millis(1_000);
+        }
+    }
+
+    private void readRetained(MqttClient client, Collection<Report> minimums) throws IOException {
+        int code = client.subscribe(filter, 1);
+        Connector.requireSuccess(code == 1, code);
+        Map<String, Report> values = new HashMap<>();
+        consume(client, report -> values.putIfAbsent(report.topic(), report));
+        history.onRetainedRead(minimums, values);
+        retainedReads.incrementAndGet();
+    }
+
+    /** Whether each steady device has had a PUBACK since this {@link System#nanoTime}. */
+    public boolean isPublishingSince(long nanos) {
+        return steadyDevices.stream().allMatch(device -> device.hasAckAfter(nanos));
+    }
+
+    /** Returns an assertion that the connected subscribers have the wills of all devices that are gone by now. */
+    public ThrowingRunnable dueWillsAssertion() {
+        List<Report> wills = history.dueWills();
+        return () -> liveSubscribers.forEach(
+                name -> assertThat(history.missing(name)).as(name).doesNotContainAnyElementsOf(wills));
+    }
+
+    /** Asks the devices to stop, and returns whether they have, and the broker has closed their superseded connections. */
+    public boolean stopDevices() {
+        areDevicesStopped = true;
+        return deviceTasks.stream().allMatch(Future::isDone);
+    }
+
+    /** Asks the subscribers to stop, and returns whether they have. */
+    public boolean stopSubscribers() {
+        areSubscribersStopped = true;
+        return subscriberTasks.stream().allMatch(Future::isDone);
+    }
+
+    /** Returns the connected subscribers that lack a message or will. */
+    public List<String> laggingSubscribers() {
+        return liveSubscribers.stream()
+                .filter(name -> !history.missing(name).isEmpty())
+                .toList();
+    }
+
+    /** Reads the offline session and the final retained values, and returns all violations. No will may be pending. */
+    public List<String> verify() {
+        List<String> problems = new ArrayList<>(context.errors());
+        try (MqttClient archive = openSession(ARCHIVE);
+                MqttClient reader = open().connect("reader", true)) {
+            reader.publish(context.prefix + END, END, 1);
+            consume(archive, report -> history.onDelivered(ARCHIVE, report));
+            readRetained(reader, history.finalRetained());
+        } catch (IOException e) {
+            problems.add("the final read failed: " + e);
+        }
+        problems.addAll(history.violations());
+        return problems;
+    }
+
+    /** Summarises what was checked, and each steady device's longest time without a PUBACK since this {@link System#nanoTime}. */
+    public String summary(long nanos) {
+        double[] pauses = steadyDevices.stream()
+                .mapToDouble(device -> device.longestPauseAfter(nanos))
+                .sorted()
+                .toArray();
+        return "%d acknowledged, %d wills, %d retained reads; locked out for %.1f s (median), %.1f s (max)"
+                .formatted(
+                        history.acknowledgedCount(),
+                        history.dueWills().size(),
+                        retainedReads.get(),
+                        pauses[pauses.length / 2],
+                        pauses[pauses.length - 1]);
+    }
+
+    /** Returns each connection and failure of the clients, with its time. */
+    public List<String> logLines() {
+        return context.logLines();
+    }
+
+    @Override
+    public void close() throws IOException {
+        areDevicesStopped = true;
+        areSubscribersStopped = true;
+        context.close();
+    }
+}
