@@ -15,6 +15,7 @@ import io.leveret.model.api.BridgeOperations;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.QueueGroup;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
@@ -114,7 +115,8 @@ class OverviewPage {
         OverviewView.ObjectTotals objects = overview.objectTotals();
         MessageStats stats = overview.messageStats();
         long mirrored = queues.stream()
-                .filter(queue -> queue.replicas().size() > 1)
+                .filter(queue -> queue.replicas().size() > 1
+                        && !QueueKind.of(queue.queue().name()).isInternal())
                 .mapToLong(QueueSafety::count)
                 .sum();
         boolean isPartial = queues.stream()
