@@ -40,6 +40,7 @@ final class DeliveryManager {
     private @Nullable QueueConsumer opening;
     private boolean isPaused = true;
     private boolean isReading;
+    private boolean hasNewCursor;
 
     private static final class RetainedCursor {
         private final TopicSubscription subscription;
@@ -164,6 +165,7 @@ final class DeliveryManager {
 
     void requestRetained(TopicSubscription subscription) {
         cursors.put(subscription.key(), new RetainedCursor(subscription));
+        hasNewCursor = true;
     }
 
     void onAck(Packet ack) {
@@ -201,10 +203,12 @@ final class DeliveryManager {
                 ? MAX_RETAINED_IN_FLIGHT
                 : Math.min(freeSlots(), MAX_RETAINED_IN_FLIGHT - writer.inFlightCount());
         if (maxCount > 0) {
+            boolean awaitsPublishes = hasNewCursor;
+            hasNewCursor = false;
             isReading = true;
             SerialExecutor executor = session.connection().executor();
             session.ownership()
-                    .readRetained(cursor.subscription.filterKey(), cursor.after, maxCount)
+                    .readRetained(cursor.subscription.filterKey(), cursor.after, maxCount, awaitsPublishes)
                     .whenComplete((page, error) -> executor.run(() -> {
                         isReading = false;
                         if (error == null) {

@@ -192,11 +192,11 @@ final class LocalSessions {
         }
 
         @Override
-        public CompletionStage<RetainedPage> readRetained(String bindingKey, @Nullable String after, int maxCount) {
-            return retained.readForSubscription(
-                    new MqttRequest.Read(
-                            vhost, bindingKey, after, maxCount, Integer.MAX_VALUE, RetainedClient.PAGE_BYTES),
-                    executor);
+        public CompletionStage<RetainedPage> readRetained(
+                String bindingKey, @Nullable String after, int maxCount, boolean awaitsPublishes) {
+            MqttRequest.Read request = new MqttRequest.Read(
+                    vhost, bindingKey, after, maxCount, Integer.MAX_VALUE, RetainedClient.PAGE_BYTES);
+            return awaitsPublishes ? retained.readAfterPublishes(request, executor) : retained.read(request, executor);
         }
 
         @Override

@@ -77,18 +77,16 @@ final class RetainedClient {
         return read.result;
     }
 
-    /** Like {@link #read}, but the first page includes the messages that are still on their way to the queue. */
-    CompletionStage<RetainedPage> readForSubscription(MqttRequest.Read request, SerialExecutor executor) {
-        if (request.after() != null) {
-            return read(request, executor);
-        }
+    /** Like {@link #read}, but first waits for the messages that are still on their way to the queue. */
+    CompletionStage<RetainedPage> readAfterPublishes(MqttRequest.Read request, SerialExecutor executor) {
+
         // In a failover the barrier gives up, and the read may overtake the resends.
         long epoch = leaderEpoch(request.vhost());
         return barrier.await()
                 .thenComposeAsync(ignored -> read(request, executor), executor)
                 .thenCompose(page -> leaderEpoch(request.vhost()) == epoch
                         ? CompletableFuture.completedFuture(page)
-                        : readForSubscription(request, executor));
+                        : readAfterPublishes(request, executor));
     }
 
     private long leaderEpoch(VhostName vhost) {

@@ -360,8 +360,8 @@ class MqttStoreClusterTest {
             String next = null;
             do {
                 String after = next;
-                RetainedPage page =
-                        call(() -> session.readRetained(bindingKey, after, 100)).join();
+                RetainedPage page = call(() -> session.readRetained(bindingKey, after, 100, after == null))
+                        .join();
                 page.entries()
                         .forEach(entry -> assertThat(values.put(
                                         entry.message().routingKey(),
