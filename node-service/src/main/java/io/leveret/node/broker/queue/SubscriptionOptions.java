@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.view.MessageOutcome;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public record SubscriptionOptions(
 
     /** Whether this consumes the QoS 1 messages of an MQTT session. Its tag is then the queue's name. */
     public boolean isMqttSession() {
-        return consumerTag.startsWith("mqtt-subscription-") && consumerTag.endsWith("qos1");
+        return consumerTag.startsWith(MqttQueueNames.SUBSCRIPTION_PREFIX) && consumerTag.endsWith("qos1");
     }
 
     public static SubscriptionOptions forInspection() {
