@@ -11,6 +11,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,15 +173,23 @@ public final class Permissions {
     /** A permission record with compiled patterns and a cache of decisions. */
     private final class CompiledPermission {
         private final @Nullable BoundedPattern[] patterns;
+        /** The usual case needs no cache, which would have entries for each client's queue. */
+        private final boolean allowsAll;
+
         private final Map<DecisionKey, Boolean> decisions = new ConcurrentHashMap<>();
 
         CompiledPermission(PermissionDefinition definition) {
             patterns = new BoundedPattern[] {
                 compile(definition.configure()), compile(definition.write()), compile(definition.read())
             };
+            allowsAll = Stream.of(definition.configure(), definition.write(), definition.read())
+                    .allMatch(".*"::equals);
         }
 
         boolean allows(Permission permission, String name) {
+            if (allowsAll) {
+                return true;
+            }
             DecisionKey key = new DecisionKey(permission, name);
             Boolean decision = decisions.get(key);
             if (decision == null) {

@@ -15,6 +15,9 @@ public final class IdRangeSet {
     /** Number of array elements per range: the epoch and index of its first id, then those of its last id. */
     static final int STRIDE = 4;
 
+    /** Shared, because each replica has several sets that usually stay empty. */
+    private static final long[] NO_RANGES = {};
+
     private long[] ranges;
     /** Offset of the first range. Queues mostly remove their lowest ranges, which only advances this offset. */
     private int head;
@@ -22,12 +25,12 @@ public final class IdRangeSet {
     private int count;
 
     public IdRangeSet() {
-        this(1);
+        this(0);
     }
 
     /** Creates an empty set with capacity for the given number of ranges. */
     IdRangeSet(int capacity) {
-        ranges = new long[Math.max(1, capacity) * STRIDE];
+        ranges = capacity == 0 ? NO_RANGES : new long[capacity * STRIDE];
     }
 
     /** Wraps an array of sorted ranges without copying it. They must not overlap or be adjacent. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The size is limited by the channel's prefetch, or to about one million deliveries if there is none.
  */
 final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
-    private static final int MIN_CAPACITY = 16;
+    private static final int MIN_CAPACITY = 8;
 
     /** The subscription that a delivery came from. Holds the range that {@link #settle} is accumulating for it. */
     abstract static class Source {
