@@ -594,7 +594,8 @@ class ClientConnectionContractTest {
         }
 
         @Override
-        public CompletionStage<RetainedPage> readRetained(String bindingKey, String after, int maxCount) {
+        public CompletionStage<RetainedPage> readRetained(
+                String bindingKey, String after, int maxCount, boolean awaitsPublishes) {
             throw new UnsupportedOperationException();
         }
 
