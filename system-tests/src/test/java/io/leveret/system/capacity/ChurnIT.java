@@ -147,7 +147,17 @@ class ChurnIT {
     void churnLeavesNothingBehind() throws Exception {
         String heap = "-Xms256m -Xmx256m -XX:+AlwaysPreTouch";
         try (Cluster cluster = Cluster.start(
-                "churn", NODES, Map.of("LEVERET_JAVA_OPTS", heap, "LEVERET_MQTT", "true", "LEVERET_STOMP", "true"))) {
+                "churn",
+                NODES,
+                Map.of(
+                        "LEVERET_JAVA_OPTS",
+                        heap,
+                        "LEVERET_MQTT",
+                        "true",
+                        "LEVERET_STOMP",
+                        "true",
+                        "LEVERET_MQTT_MAX_SESSION_EXPIRY_SECONDS",
+                        String.valueOf(ProtocolChurn.EXPIRY_SECONDS)))) {
             List<Thread> clients = IntStream.range(0, CLIENTS.size())
                     .mapToObj(each -> new Thread(
                             () -> work(cluster, CLIENTS.get(each), new Random(SEED + each)), "client-" + each))

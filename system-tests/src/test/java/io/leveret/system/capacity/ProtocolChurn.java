@@ -17,6 +17,9 @@ final class ProtocolChurn {
     /** Retained values stay until they are replaced, so their topics must repeat. */
     private static final int RETAINED_TOPICS = 20;
 
+    /** Short, because each queue that the test must delete adds an entry to the timeline, which looks like a leak. */
+    static final int EXPIRY_SECONDS = 3;
+
     private ProtocolChurn() {}
 
     /** @throws IOException if a node or queue is unavailable */
@@ -25,7 +28,7 @@ final class ProtocolChurn {
         try (MqttClient client = new MqttClient(port, random.nextBoolean() ? V5 : V3_1_1)) {
             client.withLogin("guest", "guest")
                     .withWill("status/" + random.nextInt(RETAINED_TOPICS), "offline", 1 | RETAIN)
-                    .connect(id, isClean, MqttProperty.SESSION_EXPIRY.of(isClean ? 0 : 60));
+                    .connect(id, isClean, MqttProperty.SESSION_EXPIRY.of(isClean ? 0 : EXPIRY_SECONDS));
             String group = isClean && random.nextBoolean() ? "$share/churn/" : "";
             checkCode(client.publish(id + "/state", "retained", 1 | RETAIN, MqttProperty.MESSAGE_EXPIRY.of(60)));
             checkCode(client.subscribe(group + id + "/#", 1));
@@ -51,7 +54,7 @@ final class ProtocolChurn {
     /** @throws IOException if a node or queue is unavailable */
     static void useStomp(int port, String queue, Random random) throws IOException {
         String destination = "destination:/queue/" + queue;
-        String expiry = "x-expires:60000";
+        String expiry = "x-expires:" + EXPIRY_SECONDS * 1_000;
         try (StompClient client = new StompClient(port)) {
             client.send("CONNECT", "", "accept-version:1.2", "login:guest", "passcode:guest");
             expect(client, "CONNECTED");
