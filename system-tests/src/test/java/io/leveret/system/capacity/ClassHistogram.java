@@ -13,10 +13,12 @@ import java.util.TreeMap;
 record ClassHistogram(Map<String, Long> objects, long bytes) {
     /**
      * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five
-     * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay.
+     * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay, and so do
+     * the nonces of the last two minutes' control requests.
      */
     private static final String REMEMBERED =
-            "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey)";
+            "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey"
+                    + "|node.control.http.RequestGuard.SeenNonce)";
 
     static ClassHistogram of(long pid) throws Exception {
         Map<String, Long> objects = new HashMap<>();
