@@ -58,6 +58,7 @@ final class PublishHandler implements PublishResults.Sink {
         this.subscriptions = subscriptions;
         this.out = out;
         publisher.enableConfirms();
+        publisher.enableTelemetryBatching();
     }
 
     void publish(Packet packet) {

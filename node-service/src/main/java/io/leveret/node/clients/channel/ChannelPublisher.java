@@ -142,6 +142,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         counters.onConfirmSelected();
     }
 
+    /** Lets infrequent publishes share their replication with those of other channels. */
+    public void enableTelemetryBatching() {
+        lingerPolicy.enableTelemetryBatching();
+    }
+
     /** Enters transaction mode, in which the given transaction buffers the client's publishes. */
     void bufferPublishes(PublishBuffer buffer) {
         transaction = buffer;

@@ -30,6 +30,7 @@ final class LingerPolicy {
 
     private static final int MAX_BACKOFF_PERIODS = 256;
 
+    private boolean isTelemetry;
     private long periodStart;
     private long lastPublishNanos;
     private long pausedNanos;
@@ -46,8 +47,17 @@ final class LingerPolicy {
         lastPublishNanos = nowNanos;
     }
 
+    /**
+     * Also lets a publish linger that follows a whole period of silence. Devices publish too rarely to fill batches of
+     * their own, and their confirms do not limit such a rate.
+     */
+    void enableTelemetryBatching() {
+        isTelemetry = true;
+    }
+
     /** Records a publish, given the number of earlier ones that are in flight. Returns whether it may linger. */
     boolean recordPublish(long nowNanos, int inFlight) {
+        boolean isSporadic = isTelemetry && nowNanos - lastPublishNanos >= PERIOD_NANOS;
         if (nowNanos - lastPublishNanos >= PAUSE_NANOS) {
             pausedNanos += nowNanos - lastPublishNanos;
         }
@@ -62,7 +72,7 @@ final class LingerPolicy {
         } else if (inFlight == peakInFlight) {
             peakHits++;
         }
-        return inFlight < inFlightLimit;
+        return isSporadic || inFlight < inFlightLimit;
     }
 
     private void endPeriod(boolean wasStreaming) {

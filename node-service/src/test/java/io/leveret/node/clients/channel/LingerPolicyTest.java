@@ -92,6 +92,21 @@ class LingerPolicyTest {
     }
 
     @Test
+    void sporadicPublishesLingerOnlyWithTelemetryBatching() {
+        assertThat(policy.recordPublish(100 * MILLI, 0)).isFalse();
+        policy.enableTelemetryBatching();
+        assertThat(policy.recordPublish(200 * MILLI, 0)).isTrue();
+    }
+
+    @Test
+    void telemetryBatchingDelaysOnlyTheFirstPublishOfAWaitingClient() {
+        policy.enableTelemetryBatching();
+        now = 100 * MILLI;
+        publishAndWait(() -> 1);
+        assertThat(delayedFsyncs).isOne();
+    }
+
+    @Test
     void aClientThatWaitsForEachConfirmIsNeverDelayed() {
         publishAndWait(() -> 1);
         assertThat(delayedFsyncs).isZero();
