@@ -2,6 +2,7 @@ package io.leveret.node.control.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.runtime.ManualExecutor;
@@ -95,6 +96,9 @@ class RequestGuardTest {
         assertThatExceptionOfType(ControlApiException.class)
                 .isThrownBy(() -> check(0))
                 .matches(e -> e.status() == 401 && e.reason().contains("replayed"));
+
+        clock.advanceMillis(121_000);
+        assertThatNoException().as("expired nonces make room").isThrownBy(() -> check(RequestGuard.MAX_NONCES));
     }
 
     private void assertRejected(int status, String nonce, long sentAt) {
