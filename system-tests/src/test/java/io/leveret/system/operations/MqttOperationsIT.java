@@ -110,8 +110,9 @@ class MqttOperationsIT {
             vanishing.close();
             monitor = mqtt.resumeSession(port(3 - node), "alarm");
             expectMessages(monitor, "alarm/a online", "alarm/b online", "alarm/c online", "alarm/b offline");
+            // A blocked client that reconnects is not reported offline.
             MqttClient successor = mqtt.open(port(3 - node), V3_1_1).connect("alarm/c", true);
-            expectMessages(monitor, "alarm/c offline");
+
             successor.subscribe("status/alarm/a", 1);
             expectMessages(successor, "alarm/a online");
         } finally {
@@ -121,7 +122,7 @@ class MqttOperationsIT {
         assertThat(publisher.expect(MqttPacket.Type.PUBACK).code()).isZero();
         expectMessages(monitor, "held");
         assertThat(mqtt.retained(port(node), "status/alarm/+"))
-                .containsExactlyInAnyOrder("held", "alarm/b offline", "alarm/c offline");
+                .containsExactlyInAnyOrder("held", "alarm/b offline", "alarm/c online");
     }
 
     @Test
