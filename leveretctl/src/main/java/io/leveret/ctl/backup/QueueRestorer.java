@@ -4,6 +4,7 @@ import io.leveret.ctl.backup.BackupDirectory.SavedQueue;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,10 @@ final class QueueRestorer {
     /** Checks that the queue is absent or empty before a new restore. Returns the problem, or an empty string. */
     String checkPreconditions() {
         if (send(1, List.of())) {
-            return queueLength > 0 ? "it already has messages, and must be absent or empty" : "";
+            // Retained messages are merged by topic, and devices may have published some already.
+            return queueLength > 0 && !saved.name().equals(QueueKind.MQTT_RETAINED_NAME)
+                    ? "it already has messages, and must be absent or empty"
+                    : "";
         }
         return isMissing ? "" : error;
     }

@@ -9,13 +9,15 @@ import io.leveret.system.harness.Cluster;
 import io.leveret.testing.MqttClient;
 import io.leveret.testing.MqttProperty;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores the MQTT state of a backup into a cluster that has never had an MQTT client. */
+/** Restores the MQTT state of a backup into a cluster with or without earlier MQTT clients. */
 class MqttBackupIT {
-    @Test
-    void restoresRetainedMessagesAndSessions(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoresRetainedMessagesAndSessions(boolean hasEarlyClient, @TempDir Path directory) throws Exception {
         String backup = directory.resolve("backup").toString();
         try (Cluster source = Cluster.startWithoutAdmin("mqtt-backup", 1, MqttScenario.SETTINGS);
                 MqttScenario mqtt = new MqttScenario()) {
@@ -31,12 +33,18 @@ class MqttBackupIT {
         }
         try (Cluster target = Cluster.startWithoutAdmin("mqtt-restore", 1, MqttScenario.SETTINGS);
                 MqttScenario mqtt = new MqttScenario()) {
+            if (hasEarlyClient) {
+                MqttClient early = mqtt.connectDevice(target.mqttPort(1), "sensor");
+                early.publish("room/1", "early", 1 | RETAIN);
+                early.disconnect();
+            }
             assertThat(target.ctlOrFail(1, "restore", backup)).contains("The restore is complete");
             target.kill(1);
             target.restart(1);
 
             int port = target.mqttPort(1);
-            assertThat(mqtt.retained(port, "+/+")).containsExactlyInAnyOrder("new", "sensor online");
+            assertThat(mqtt.retained(port, "+/+"))
+                    .containsExactlyInAnyOrder(hasEarlyClient ? "early" : "new", "sensor online");
             mqtt.connectDevice(port, "sensor").publish("room/1", "newest", 1 | RETAIN);
             MqttClient logger = mqtt.resumeSession(port, "logger");
             assertThat(logger.receive().property(MqttProperty.USER_PROPERTY)).isEqualTo("unit=C");

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.origin;
 import static io.leveret.node.cluster.origin.ClusterFixture.VHOST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.ExchangeName;
@@ -28,6 +29,8 @@ import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.QueueRestore;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.runtime.SerialExecutor;
 import java.io.IOException;
@@ -179,22 +182,41 @@ class MqttStoreClusterTest {
         start(NEVER);
         Client client = new Client("b", "sensor").opened();
         client.retain("t.1", "live").join();
-        List<SavedMessage> saved = Stream.of(
-                        Client.message("t.1", "saved"),
-                        Client.message("t.2", "superseded"),
-                        Client.message("t.2", "saved"))
-                .map(message -> new SavedMessage(message, null, RequeueState.NONE))
-                .toList();
-        QueuePlacement queue = cluster.placement(RETAINED);
-        LocalReplica leader = cluster.node("a").replicas.replica(queue.incarnation());
-        CompletableFuture<RestorePage.Progress> restored = new CompletableFuture<>();
-
-        leader.executor()
-                .execute(() -> leader.leadership(queue.epoch()).restore(new RestorePage(1, 1, saved), restored));
-        restored.join();
+        restore(Stream.of(
+                Client.message("t.1", "saved"), Client.message("t.2", "superseded"), Client.message("t.2", "saved")));
         cluster.kill("a");
 
         assertThat(client.read("#")).isEqualTo(Map.of("t.1", "live", "t.2", "saved"));
+    }
+
+    @Test
+    void fullStoreRefusesNewTopicsAndRestoreResumesLater() throws IOException {
+        start(NEVER);
+        Client client = new Client("b", "sensor").opened();
+        client.retain("live", "1").join();
+        IndexMemory memory = cluster.node("a").replicas.indexMemory();
+        memory.shareHeapWith(() -> Long.MAX_VALUE);
+        List<Message> saved = IntStream.range(0, 8_000)
+                .mapToObj(i -> Client.message("t." + i, "saved"))
+                .toList();
+
+        assertThatThrownBy(() -> restore(saved.stream())).hasMessageContaining("larger heap");
+        assertThat(client.retain("new", "1").join()).isFalse();
+        assertThat(client.retain("live", "2").join()).isTrue();
+
+        memory.shareHeapWith(() -> 0);
+        restore(saved.stream());
+        assertThat(client.read("#")).hasSize(8_001).containsEntry("live", "2");
+    }
+
+    private void restore(Stream<Message> messages) {
+        List<SavedMessage> saved = messages.map(message -> new SavedMessage(message, null, RequeueState.NONE))
+                .toList();
+        QueuePlacement queue = cluster.placement(RETAINED);
+        LocalReplica leader = cluster.node("a").replicas.replica(queue.incarnation());
+        QueueRestore.put(leader, queue.epoch(), new RestorePage(1, 1, saved))
+                .toCompletableFuture()
+                .join();
     }
 
     @Test

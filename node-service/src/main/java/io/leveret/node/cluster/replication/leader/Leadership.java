@@ -288,7 +288,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (conditionalDeleter.isFenced()) {
             future.completeExceptionally(new QueueUnavailableException("the queue is being deleted"));
         } else if (driver.mode() == QueueMode.SERVING) {
-            restoreHandler.put(page, future);
+            restoreHandler.put(page, compacted, future);
             replica.endOfBatchTask().schedule();
         } else {
             future.completeExceptionally(new QueueUnavailableException(

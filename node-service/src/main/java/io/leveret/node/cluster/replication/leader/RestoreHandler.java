@@ -1,15 +1,19 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import io.leveret.node.cluster.replication.leader.RestorePage.Progress;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes messages from a backup into a locally led queue. A backup includes unacked messages, so it may exceed the
@@ -55,8 +59,8 @@ public final class RestoreHandler {
         }
     }
 
-    void put(RestorePage page, CompletableFuture<Progress> future) {
-        if (core.isRefusingPublishes()) {
+    void put(RestorePage page, @Nullable CompactedQueue compacted, CompletableFuture<Progress> future) {
+        if (core.isRefusingPublishes() || (compacted != null && !compacted.isServing())) {
             future.completeExceptionally(
                     new QueueUnavailableException("its leader is moving, or has no majority of the cluster"));
             return;
@@ -64,8 +68,17 @@ public final class RestoreHandler {
         long restoredCount = RestorePublishIds.restoredCount(core.state(), page.restoreId());
         long index = restoredCount + 1 - page.firstNumber();
         for (; index >= 0 && index < page.messages().size(); index++) {
+            SavedMessage saved = page.messages().get((int) index);
+            Message message = saved.message();
+            if (compacted != null && !compacted.checkCapacity(message.routingKey(), message.body().length)) {
+                future.completeExceptionally(
+                        new BrokerException(
+                                BrokerException.Kind.PRECONDITION_FAILED,
+                                "the retained store is full. Give the nodes a larger heap or delete retained messages, and repeat the restore"));
+                return;
+            }
             setLimitsSuspended(true);
-            queue.restore(page.messages().get((int) index), RestorePublishIds.of(page.restoreId(), ++restoredCount));
+            queue.restore(saved, RestorePublishIds.of(page.restoreId(), ++restoredCount));
         }
         QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
         Progress progress = new Progress(restoredCount, counts.messages());
