@@ -82,6 +82,7 @@ abstract class MqttFixture {
                 "LEVERET_STOMP_PORT",
                 "" + stompPort));
         env.putIfAbsent("LEVERET_METRICS_PORT", "none");
+        env.putIfAbsent("LEVERET_EVENT_LOOPS", "3");
         node = new NodeServer(NodeConfig.fromEnvironment(env));
         node.boot();
     }

@@ -72,6 +72,46 @@ class MqttSessionsTest extends MqttFixture {
         assertThat(queues()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "quorum"})
+    void retryPolicyDoesNotReorderSession(String type) throws Exception {
+        request("PUT", "queues/@/" + QUEUE, "{'durable':true,'arguments':{'x-queue-type':'" + type + "'}}");
+        request(
+                "PUT",
+                "policies/@/retry",
+                "{'pattern':'','definition':{'delayed-retry-type':'all','delayed-retry-min':600000}}");
+        MqttClient first = persistent("c", 600);
+        first.subscribe("t", 1);
+        first.publish("t", "on", 1);
+        first.expect(Type.PUBLISH);
+        first.close();
+        client("p").publish("t", "off", 1);
+
+        MqttClient second = persistent("c", 600);
+        assertThat(second.receive().text()).isEqualTo("on");
+        assertThat(second.receive().text()).isEqualTo("off");
+    }
+
+    @Test
+    void heldMessagesDoNotCountAsDelivered() throws Exception {
+        int groups = 16;
+        MqttClient first = socket(V5).connect("c", false, SESSION_EXPIRY.of(600), RECEIVE_MAXIMUM.of(1));
+        for (int group = 0; group < groups; group++) {
+            first.subscribe("$share/" + group + "/t", 1);
+        }
+        client("p").publish("t", "", 1);
+        first.expect(Type.PUBLISH);
+        first.ping();
+        first.close();
+
+        MqttClient second = persistent("c", 600);
+        int duplicates = 0;
+        for (int group = 0; group < groups; group++) {
+            duplicates += second.receive().isDuplicate() ? 1 : 0;
+        }
+        assertThat(duplicates).isOne();
+    }
+
     @Test
     void ignoresAckFromPreviousConnection() throws Exception {
         MqttClient first = persistent("c", 600);

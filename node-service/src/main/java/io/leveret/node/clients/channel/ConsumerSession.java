@@ -200,8 +200,7 @@ final class ConsumerSession extends DeliverySession {
         isReturning = true;
         isPausedByHold = true;
         pause();
-        buffered.forEach(delivery -> subscription.returnUndelivered(delivery.number));
-        buffered.clear();
+        returnBuffered(subscription);
         // The response follows all deliveries that the queue has sent before the pause.
         context.executor()
                 .atEndOfBatch(() -> queue.counts()
@@ -211,6 +210,12 @@ final class ConsumerSession extends DeliverySession {
                                     deliverBuffered();
                                 },
                                 context.executor()));
+    }
+
+    private void returnBuffered(Subscription subscription) {
+        while (!buffered.isEmpty()) {
+            subscription.returnUndelivered(buffered.remove().number);
+        }
     }
 
     private void publishDeletedEvent() {
@@ -223,6 +228,12 @@ final class ConsumerSession extends DeliverySession {
     @Override
     void close(boolean countsRequeues) {
         publishDeletedEvent();
+        Subscription subscription = subscription();
+        if (subscription != null && !isClosed() && !options.isNoAck() && !buffered.isEmpty()) {
+            // The client never saw these, so they must not count towards a delivery limit.
+            cancelAtQueue();
+            returnBuffered(subscription);
+        }
         super.close(countsRequeues);
     }
 

@@ -4,7 +4,6 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
 
 /**
  * The leader's side of claims, by which consumers keep their unacked messages in a leader change. See
@@ -78,8 +77,8 @@ final class ClaimHandler {
         if (!acceptsClaims()) {
             return;
         }
-        Purpose purpose = subscription.options().purpose();
-        claim.requeued().forEach(requeue -> settlements.repeat(requeue, purpose));
+
+        claim.requeued().forEach(requeue -> settlements.repeat(requeue, subscription.options()));
         settle(claim.acked(), Settlement.ACK, subscription.options());
         settle(claim.rejected(), Settlement.REJECT, subscription.options());
         UnsettledDeliveries held = claim.held();

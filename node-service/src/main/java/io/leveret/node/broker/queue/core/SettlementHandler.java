@@ -71,7 +71,7 @@ final class SettlementHandler {
     /** Settles an unacked message. */
     void settle(long epoch, long index, Settlement settlement, SubscriptionOptions options) {
         if (settlement.isRequeue()) {
-            requeue(epoch, index, settlement, options.purpose());
+            requeue(epoch, index, settlement, options);
         } else if (settlement == Settlement.ACK) {
             counters.acked++;
             settleBatch.add(epoch, index, options.ackOutcome());
@@ -80,8 +80,10 @@ final class SettlementHandler {
         }
     }
 
-    private void requeue(long epoch, long index, Settlement settlement, Purpose purpose) {
-        if (deliveryLimit == QueueSettings.NOT_COUNTED || purpose == Purpose.MOVE || settlement == Settlement.RELEASE) {
+    private void requeue(long epoch, long index, Settlement settlement, SubscriptionOptions options) {
+        if (deliveryLimit == QueueSettings.NOT_COUNTED
+                || options.purpose() == Purpose.MOVE
+                || settlement == Settlement.RELEASE) {
             retries.requeue(epoch, index, true);
             return;
         }
@@ -90,19 +92,22 @@ final class SettlementHandler {
             deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED));
             deadLetters.add(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
         } else {
-            deliveryCounter.set(epoch, index, new RequeueState(count, dueTime(count, settlement, purpose)));
+            deliveryCounter.set(epoch, index, new RequeueState(count, dueTime(count, settlement, options)));
             retries.requeue(epoch, index, true);
         }
     }
 
-    private long dueTime(long count, Settlement settlement, Purpose purpose) {
-        return purpose == Purpose.CLIENT ? retries.computeDueTime(count, settlement) : RequeueState.NOT_DELAYED;
+    /** MQTT requires the order of a session, which a delay would change. */
+    private long dueTime(long count, Settlement settlement, SubscriptionOptions options) {
+        return options.purpose() == Purpose.CLIENT && !options.isMqttSession()
+                ? retries.computeDueTime(count, settlement)
+                : RequeueState.NOT_DELAYED;
     }
 
     /** Repeats a requeue that an earlier leader has not replicated. Idempotent. */
-    void repeat(Claim.Requeue requeue, Purpose purpose) {
+    void repeat(Claim.Requeue requeue, SubscriptionOptions options) {
         long count = requeue.count();
-        long dueTime = count > deliveryLimit ? RequeueState.EXHAUSTED : dueTime(count, requeue.settlement(), purpose);
+        long dueTime = count > deliveryLimit ? RequeueState.EXHAUSTED : dueTime(count, requeue.settlement(), options);
         restore(requeue.id(), new RequeueState(count, dueTime));
     }
 
