@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param objects their number, by class name
  */
-record ClassHistogram(Map<String, Long> objects, long bytes) {
+public record ClassHistogram(Map<String, Long> objects, long bytes) {
     /**
      * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five
      * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay, and so do
@@ -20,7 +20,7 @@ record ClassHistogram(Map<String, Long> objects, long bytes) {
             "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey"
                     + "|node.control.http.RequestGuard.SeenNonce)";
 
-    static ClassHistogram of(long pid) throws Exception {
+    public static ClassHistogram of(long pid) throws Exception {
         Map<String, Long> objects = new HashMap<>();
         long bytes = 0;
         for (String line : Footprint.run("jcmd", String.valueOf(pid), "GC.class_histogram")

@@ -31,7 +31,7 @@ public record Footprint(long heapBytes, long residentBytes) {
         return new Footprint((long) (kilobytes * 1024), resident(pid));
     }
 
-    static long resident(long pid) throws Exception {
+    public static long resident(long pid) throws Exception {
         return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)

@@ -201,6 +201,19 @@ public final class Fleet implements AutoCloseable {
         return problems;
     }
 
+    /** Deletes this fleet's retained messages. Its sessions must be deleted first, or they receive the empty payloads. */
+    public void deleteRetained() throws IOException {
+        try (MqttClient client = open().connect("cleanup", true)) {
+            List<String> topics = new ArrayList<>(List.of(END));
+            client.subscribe(filter, 1);
+            consume(client, report -> topics.add(report.topic()));
+            client.unsubscribe(filter);
+            for (String topic : topics) {
+                client.publish(context.prefix + topic, "", 1 | RETAIN);
+            }
+        }
+    }
+
     /** Summarises what was checked, and each steady device's longest time without a PUBACK since this {@link System#nanoTime}. */
     public String summary(long nanos) {
         double[] pauses = steadyDevices.stream()

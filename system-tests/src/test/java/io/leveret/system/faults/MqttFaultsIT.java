@@ -50,11 +50,11 @@ class MqttFaultsIT {
         Cluster cluster = testbed.ensureRunningWith(Map.of("LEVERET_MQTT", "true"));
         String title = plan.title() + "; the logs are in " + cluster.directory();
         Fleet fleet = new Fleet(cluster, Scene.NODES, plan.seed());
-        MqttRound round = new MqttRound(plan, testbed, fleet);
+        MqttRound round = new MqttRound(cluster, testbed.lab(), fleet, plan.seed());
         List<String> report = new ArrayList<>();
         boolean isReusable = false;
         try (fleet) {
-            report.addAll(round.run());
+            report.addAll(round.run(plan.fault()));
             if (!round.hasTimedOut()) {
                 cluster.clearVhost();
                 isReusable = true;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.devices.Fleet;
 import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.Lab;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,30 +16,37 @@ final class MqttRound {
     private static final String SESSIONS = "amq.mqtt.sessions";
     private static final String RETAINED = "amq.mqtt.retained";
 
-    private final MqttFault fault;
     private final BrokerCluster cluster;
     private final Fleet fleet;
     private final Scene scene;
     private final RoundWaiter waiter;
     private final List<String> problems = new ArrayList<>();
 
-    MqttRound(PlannedRound<MqttFault> plan, Testbed testbed, Fleet fleet) {
+    interface Strike {
+        void applyTo(Scene scene) throws Exception;
+    }
+
+    MqttRound(BrokerCluster cluster, Lab lab, Fleet fleet, long seed) {
         this.fleet = fleet;
-        fault = plan.fault();
-        cluster = testbed.cluster();
-        scene = new Scene(cluster, testbed.lab(), new Random(plan.seed()), List.of());
-        waiter = new RoundWaiter(plan.broker(), cluster, scene, problems);
+        this.cluster = cluster;
+        scene = new Scene(cluster, lab, new Random(seed), List.of());
+        waiter = new RoundWaiter(Broker.LEVERET, cluster, scene, problems);
     }
 
     /** Returns the violations and timeouts. */
-    List<String> run() throws Exception {
+    List<String> run(MqttFault fault) throws Exception {
         cluster.policy("all", ".*", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+        return run(unused -> strike(fault, cluster.leader(SESSIONS), cluster.leader(RETAINED)));
+    }
+
+    /** Runs any fault, and returns the violations and timeouts. A policy must mirror the vhost's queues to all nodes. */
+    List<String> run(Strike strike) throws Exception {
         fleet.start();
         awaitPublishing();
         waiter.awaitHealthy();
         scene.last(1, 3);
         long struck = System.nanoTime();
-        strike(cluster.leader(SESSIONS), cluster.leader(RETAINED));
+        strike.applyTo(scene);
         scene.crashed().forEach(node -> problems.add("rabbit" + node + " ended by itself"));
         scene.heal();
         waiter.awaitHealthy();
@@ -61,7 +69,7 @@ final class MqttRound {
         return problems;
     }
 
-    private void strike(int sessionsLeader, int retainedLeader) throws Exception {
+    private void strike(MqttFault fault, int sessionsLeader, int retainedLeader) throws Exception {
         scene.says("at %s, rabbit%d leads the sessions, and rabbit%d the retained messages"
                 .formatted(LocalTime.now(), sessionsLeader, retainedLeader));
         int mirror = IntStream.generate(scene::any)

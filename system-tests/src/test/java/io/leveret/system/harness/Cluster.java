@@ -63,6 +63,7 @@ public final class Cluster extends BrokerCluster {
 
     private boolean hasAdmin = true;
     private boolean hasWitness;
+    private boolean isTuned = true;
 
     private List<String> zones = List.of();
 
@@ -147,6 +148,14 @@ public final class Cluster extends BrokerCluster {
         return started(cluster);
     }
 
+    /** As {@link #start}, but with the product's JVM options and event loops, and without the lab's small disks, which shorten the journal. */
+    public static Cluster startUntuned(String name, int count, Map<String, String> settings, Lab lab)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count, settings, lab);
+        cluster.isTuned = false;
+        return started(cluster);
+    }
+
     /** As {@link #start}, with two brokers, and a witness as node 3. */
     public static Cluster startWithWitness(String name, Map<String, String> settings)
             throws IOException, InterruptedException {
@@ -209,7 +218,7 @@ public final class Cluster extends BrokerCluster {
                 cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
             }
             for (int i = 1; i <= count; i++) {
-                if (lab != null) {
+                if (lab != null && cluster.isTuned) {
                     lab.mountDisk(Files.createDirectories(cluster.data(i)));
                 }
                 cluster.launch(i);
@@ -322,11 +331,13 @@ public final class Cluster extends BrokerCluster {
         assertThat(isRunning(node)).as("rabbit%d runs already", node).isFalse();
         Ports own = nodes.get(node - 1);
         Map<String, String> environment = new HashMap<>(settings);
-        // C2 takes half of the time of a start, which does not pay off in a node that lives for minutes. Of two equal
-        // options the later one counts, so a test can change each.
-        environment.merge("LEVERET_JAVA_OPTS", JAVA_OPTIONS, (given, usual) -> usual + " " + given);
-        // As on a larger machine, where messages pass from loop to loop.
-        environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
+        if (isTuned) {
+            // C2 takes half of the time of a start, which does not pay off in a node that lives for minutes. Of two
+            // equal options the later one counts, so a test can change each.
+            environment.merge("LEVERET_JAVA_OPTS", JAVA_OPTIONS, (given, usual) -> usual + " " + given);
+            // As on a larger machine, where messages pass from loop to loop.
+            environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
+        }
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
         environment.putAll(discovery);

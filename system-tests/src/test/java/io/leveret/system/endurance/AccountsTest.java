@@ -1,0 +1,95 @@
+package io.leveret.system.endurance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AccountsTest {
+    private long now;
+    private final Accounts accounts = new Accounts(() -> now);
+
+    private Message confirm(Flow flow) {
+        Message message = accounts.create(flow);
+        accounts.onConfirmed(message, 2);
+        return message;
+    }
+
+    @Test
+    void reportsConfirmedMessageUntilItIsAcked() {
+        Message message = confirm(Flow.JOBS);
+        accounts.onFailed(message);
+        accounts.evict(Long.MAX_VALUE);
+        assertThat(accounts.overdue(now)).singleElement().asString().contains("lost or stuck", "JOBS-1", "rabbit2");
+
+        accounts.onAcked(message);
+        assertThat(accounts.overdue(now)).isEmpty();
+        assertThat(accounts.takeViolations()).isEmpty();
+    }
+
+    @Test
+    void reportsMissingConfirm() {
+        accounts.onAcked(accounts.create(Flow.JOBS));
+        assertThat(accounts.overdue(now)).singleElement().asString().startsWith("unconfirmed");
+    }
+
+    @Test
+    void backlogIsDueAfterItsTtl() {
+        Message message = confirm(Flow.ARCHIVE);
+        now = Flow.BACKLOG_MILLIS;
+        assertThat(accounts.overdue(now - 1)).isEmpty();
+        assertThat(accounts.overdue(now)).hasSize(1);
+
+        accounts.onDeadLettered(message, "expired");
+        assertThat(accounts.overdue(now)).isEmpty();
+        assertThat(accounts.takeViolations()).isEmpty();
+    }
+
+    @Test
+    void onlyMessagesWithExpirationMayBeDiscarded() {
+        IntStream.range(0, 10).forEach(i -> confirm(Flow.QUOTES));
+        accounts.evict(Long.MAX_VALUE);
+        assertThat(accounts.counts(Flow.QUOTES)).containsEntry("discarded", 1L);
+        assertThat(accounts.overdue(now)).singleElement().asString().contains("9 messages");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READINGS,expired", "ARCHIVE,expired", "JOBS,delivery_limit", "JOBS,rejected", "JOBS,maxlen"})
+    void reportsEarlyOrUnexplainedDeadLetter(Flow flow, String reason) {
+        accounts.onDeadLettered(confirm(flow), reason);
+        assertThat(accounts.takeViolations()).singleElement().asString().startsWith("dead-lettered without cause");
+    }
+
+    @Test
+    void deduplicationAllowsRedeliveryButNoSecondCopy() {
+        Message message = confirm(Flow.ORDERS);
+        accounts.onAcked(message);
+        accounts.onAcked(message);
+        assertThat(accounts.takeViolations()).isEmpty();
+
+        accounts.onAcked(message.nextAttempt());
+        assertThat(accounts.takeViolations()).singleElement().asString().startsWith("enqueued twice");
+    }
+
+    @Test
+    void reportsDeliveryAfterEviction() {
+        Message message = confirm(Flow.JOBS);
+        accounts.onAcked(message);
+        accounts.evict(Accounts.RETENTION_MILLIS);
+        accounts.onAcked(message);
+        assertThat(accounts.takeViolations()).singleElement().asString().startsWith("resurrected");
+    }
+
+    @Test
+    void detectsCorruptBody() {
+        Message message = accounts.create(Flow.UPLOADS);
+        byte[] body = message.encode();
+        assertThat(Message.decode(body)).isEqualTo(message);
+
+        body[body.length - 1]++;
+        assertThatThrownBy(() -> Message.decode(body)).hasMessageStartingWith("corrupt body");
+    }
+}
