@@ -12,23 +12,30 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 final class Segment {
     static final String DATA_PREFIX = "segment-";
 
-    /** A sequence of consecutive records of one stream. {@code count} includes only the live records. */
-    record Run(long stream, int start, int count) {}
+    /** Consecutive records of one stream. A discard has no size, so each record counts with the run's mean size. */
+    record Run(long stream, int start, int end, int count, int liveCount) {
+        int meanBytes() {
+            return (end - start) / count;
+        }
+    }
 
     /** The runs (consecutive records of one stream) that one reclaim job added, sorted by offset. */
     private static final class Batch {
         final int[] starts;
         final long[] streams;
+        final int[] meanBytes;
         final AtomicIntegerArray liveCounts;
 
         Batch(Run[] runs) {
             starts = new int[runs.length];
             streams = new long[runs.length];
+            meanBytes = new int[runs.length];
             liveCounts = new AtomicIntegerArray(runs.length);
             for (int i = 0; i < runs.length; i++) {
                 starts[i] = runs[i].start;
                 streams[i] = runs[i].stream;
-                liveCounts.set(i, runs[i].count);
+                meanBytes[i] = runs[i].meanBytes();
+                liveCounts.set(i, runs[i].liveCount);
             }
         }
     }
@@ -36,9 +43,9 @@ final class Segment {
     final long number;
     final FileAppender data;
     final FileAppender index;
-    private final AtomicInteger liveRecords = new AtomicInteger();
+    private final AtomicInteger liveBytes = new AtomicInteger();
     private volatile Batch[] batches = {};
-    private volatile int totalRecords;
+    private volatile int totalBytes;
     private volatile boolean isClosed;
 
     Segment(long number, LogFile dataFile, LogFile indexFile, Manifest.Extent extent) {
@@ -60,17 +67,17 @@ final class Segment {
         return new Manifest.Extent(number, Math.toIntExact(data.end()), Math.toIntExact(index.end()));
     }
 
-    /** Registers newly copied runs of records. {@code recordCount} is their total number of records, live or not. */
-    void add(Run[] runs, int recordCount) {
+    /** Registers newly copied runs of records. */
+    void add(Run[] runs) {
         if (runs.length > 0) {
             Batch[] extended = Arrays.copyOf(batches, batches.length + 1);
             extended[batches.length] = new Batch(runs);
             batches = extended;
             for (Run run : runs) {
-                liveRecords.addAndGet(run.count);
+                liveBytes.addAndGet(run.liveCount * run.meanBytes());
+                totalBytes += run.count * run.meanBytes();
             }
         }
-        totalRecords += recordCount;
     }
 
     void discard(long stream, int offset) {
@@ -82,7 +89,7 @@ final class Segment {
                 int run = found >= 0 ? found : -found - 2;
                 if (batch.streams[run] == stream) {
                     batch.liveCounts.decrementAndGet(run);
-                    liveRecords.decrementAndGet();
+                    liveBytes.addAndGet(-batch.meanBytes[run]);
                 }
                 return;
             }
@@ -94,7 +101,7 @@ final class Segment {
         for (Batch batch : batches) {
             for (int run = 0; run < batch.streams.length; run++) {
                 if (streams.contains(batch.streams[run])) {
-                    liveRecords.addAndGet(-batch.liveCounts.getAndSet(run, 0));
+                    liveBytes.addAndGet(-batch.liveCounts.getAndSet(run, 0) * batch.meanBytes[run]);
                 }
             }
         }
@@ -113,16 +120,16 @@ final class Segment {
         isClosed = true;
     }
 
-    /** Whether at most half of the records are live, so that copying them takes no more space than it frees. */
+    /** Whether at most half of the bytes are live, so that copying them takes no more space than it frees. */
     boolean isSparse() {
-        return isClosed && 2L * liveRecords.get() <= totalRecords;
+        return isClosed && 2L * liveBytes.get() <= totalBytes;
     }
 
-    int liveRecords() {
-        return liveRecords.get();
+    int liveBytes() {
+        return liveBytes.get();
     }
 
-    int totalRecords() {
-        return totalRecords;
+    int totalBytes() {
+        return totalBytes;
     }
 }

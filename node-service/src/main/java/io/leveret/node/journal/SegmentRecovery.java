@@ -15,7 +15,6 @@ final class SegmentRecovery {
     private final RecoveryStreams streams;
     private final FileWindow window;
     private final List<Segment.Run> runs = new ArrayList<>();
-    private int recordCount;
 
     SegmentRecovery(Segment segment, RecoveryStreams streams, FileWindow window) {
         this.segment = segment;
@@ -40,11 +39,6 @@ final class SegmentRecovery {
         return runs.toArray(new Segment.Run[0]);
     }
 
-    /** The number of records seen, live or not. */
-    int recordCount() {
-        return recordCount;
-    }
-
     /** Replays the index entries of one stream's consecutive records. Returns their end offset in the segment. */
     private int visitRun(long stream, ByteBuffer payload) {
         long stamp = payload.getLong();
@@ -63,8 +57,7 @@ final class SegmentRecovery {
             end = offset + RecordFraming.aligned(length);
             live += visitEntry(stream, stamp, offset, type, meta, length);
         }
-        recordCount += count;
-        runs.add(new Segment.Run(stream, start, live));
+        runs.add(new Segment.Run(stream, start, end, count, live));
         return end;
     }
 
@@ -101,8 +94,7 @@ final class SegmentRecovery {
                 ByteBuffer meta = payload.limit(payload.position() + window.metaBytes());
                 long stream = window.stream();
                 int live = visitEntry(stream, stamp, offset, window.type(), meta, length);
-                recordCount++;
-                runs.add(new Segment.Run(stream, offset, live));
+                runs.add(new Segment.Run(stream, offset, offset + size, 1, live));
             }
             offset += size;
         }

@@ -33,6 +33,7 @@ final class SegmentStore {
     private int runMetaBytes;
     private int runEntryCount;
     private int runStart;
+    private int runEnd;
     private long stamp;
     private @Nullable Segment current;
     /** The next segment number. Never reused while the node runs, so a stale position cannot hit another record. */
@@ -69,6 +70,7 @@ final class SegmentStore {
             runStart = offset;
         }
         entries.putInt(offset).putInt(length).put((byte) type).put(meta);
+        runEnd = offset + RecordFraming.aligned(length);
         runEntryCount++;
         return position;
     }
@@ -81,7 +83,7 @@ final class SegmentStore {
         payload.putLong(stamp).putInt(runMetaBytes).putInt(runEntryCount);
         payload.put(entries.flip());
         segment.index.add(runStream, RecordFraming.INDEX, 0, payload.flip());
-        runs.add(new Segment.Run(runStream, runStart, runEntryCount));
+        runs.add(new Segment.Run(runStream, runStart, runEnd, runEntryCount, runEntryCount));
         entries.clear();
         runEntryCount = 0;
         segment.index.flushIfDue();
@@ -132,11 +134,7 @@ final class SegmentStore {
     }
 
     private void publishRuns(Segment segment) {
-        int recordCount = 0;
-        for (Segment.Run run : runs) {
-            recordCount += run.count();
-        }
-        segment.add(runs.toArray(new Segment.Run[0]), recordCount);
+        segment.add(runs.toArray(new Segment.Run[0]));
         runs.clear();
     }
 
@@ -192,15 +190,15 @@ final class SegmentStore {
         segments.values().forEach(segment -> segment.drop(streams));
     }
 
-    /** The segment with the lowest ratio of live records, or null if none is worth rewriting. */
+    /** The segment with the lowest ratio of live bytes, or null if none is worth rewriting. */
     @Nullable
     Segment sparsest() {
         Segment best = null;
         for (Segment segment : segments.values()) {
             if (segment.isSparse()
                     && (best == null
-                            || (long) segment.liveRecords() * best.totalRecords()
-                                    < (long) best.liveRecords() * segment.totalRecords())) {
+                            || (long) segment.liveBytes() * best.totalBytes()
+                                    < (long) best.liveBytes() * segment.totalBytes())) {
                 best = segment;
             }
         }
@@ -227,7 +225,7 @@ final class SegmentStore {
                     storage.open(Segment.indexName(extent.number())),
                     extent);
             SegmentRecovery recovery = new SegmentRecovery(segment, streams, window);
-            segment.add(recovery.run(extent), recovery.recordCount());
+            segment.add(recovery.run(extent));
             segments.put(extent.number(), segment);
             // The last segment stays open, so that more records can be appended to it.
             if (current != null) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which records a release copies, and which files it frees. */
 class JournalReleaseTest {
@@ -71,6 +73,35 @@ class JournalReleaseTest {
         assertThat(world.readAll(1).seen)
                 .isEqualTo(world.owner.live.get(1L).size())
                 .isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void smallMessagesDoNotPinTheSpaceOfLargeOnes(boolean restarts, boolean drops) {
+        for (long id = 1; id <= 100; id++) {
+            world.owner.publish(1, id, 2_000);
+            for (int i = 0; i < 3; i++) {
+                world.owner.publish(2, 3 * id + i, 8);
+            }
+            world.settleDown();
+        }
+        int segments = world.journal.statistics().segments();
+        if (restarts) {
+            world.restart();
+        }
+
+        if (drops) {
+            world.owner.drop(1);
+        } else {
+            for (long id = 1; id <= 100; id++) {
+                world.owner.settle(1, id);
+            }
+        }
+        world.sync();
+        world.settleDown();
+
+        assertThat(world.journal.statistics().segments()).isLessThan(segments / 4);
+        assertThat(world.readAll(2).seen).isEqualTo(300);
     }
 
     @Test
