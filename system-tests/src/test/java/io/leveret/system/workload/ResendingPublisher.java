@@ -87,6 +87,11 @@ final class ResendingPublisher extends LoadClient {
         return isFinished;
     }
 
+    /** Resends all confirmed messages, as if their confirms had been lost. */
+    void resendConfirmed() {
+        unconfirmed.addAll(confirmed);
+    }
+
     Set<String> confirmed() {
         return confirmed;
     }
