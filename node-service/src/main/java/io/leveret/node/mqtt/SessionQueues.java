@@ -137,7 +137,11 @@ final class SessionQueues {
     }
 
     void deleteStored(DefinitionsImage image) {
-        awaitAll(Stream.of(0, 1)
+        deleteStored(image, List.of(0, 1));
+    }
+
+    void deleteStored(DefinitionsImage image, List<Integer> qosLevels) {
+        awaitAll(qosLevels.stream()
                 .filter(qos -> isStored(image, qos))
                 .map(qos -> context.vhost().deleteQueue(name(qos).value(), false, false, context.owner())));
     }

@@ -31,6 +31,9 @@ final class SubscriptionHandler {
     private final SubscriptionTable table;
     private final DeliveryManager deliveries;
     private final PacketOutput out;
+    /** Whether the connection consumes the session's queue, indexed by its QoS. */
+    private final boolean[] isConsumed = new boolean[2];
+
     private boolean hasLoggedRefusal;
 
     SubscriptionHandler(
@@ -58,25 +61,50 @@ final class SubscriptionHandler {
     boolean resume(DefinitionsImage image) {
         List<Runnable> steps = new ArrayList<>();
         if (queues.isStored(image, 1)) {
-            steps.add(() -> deliveries.consumeOwn(1));
+            steps.add(() -> consume(1));
         } else if (!queues.isStored(image, 0)) {
             return false;
         }
-        for (TopicSubscription subscription : queues.storedSubscriptions(image)) {
+        steps.addAll(restore(queues.storedSubscriptions(image)));
+        if (session.options().isPersistent()) {
+            steps.add(() -> setExpiry(session.options().expirySeconds()));
+        }
+        if (queues.isStored(image, 0)) {
+            steps.add(() -> consume(0));
+        }
+        session.runFirst(steps);
+        return true;
+    }
+
+    /** Adds stored subscriptions to the table, and returns the steps that join the shared ones. */
+    private List<Runnable> restore(List<TopicSubscription> stored) {
+        List<Runnable> steps = new ArrayList<>();
+        for (TopicSubscription subscription : stored) {
             table.put(subscription);
             if (subscription.isShared()) {
                 steps.add(() -> queues.restoreShared(subscription));
                 steps.add(() -> deliveries.consumeShared(subscription));
             }
         }
-        if (session.options().isPersistent()) {
-            steps.add(() -> setExpiry(session.options().expirySeconds()));
-        }
-        if (queues.isStored(image, 0)) {
-            steps.add(() -> deliveries.consumeOwn(0));
-        }
-        session.runFirst(steps);
-        return true;
+        return steps;
+    }
+
+    private void consume(int qos) {
+        isConsumed[qos] = true;
+        deliveries.consumeOwn(qos);
+    }
+
+    /** Consumes a queue for the first time. If it was imported after CONNECT, its subscriptions are checked first. */
+    private void checkAndConsume(int qos) {
+        session.withDefinitions(image -> {
+            List<TopicSubscription> imported = queues.storedSubscriptions(image).stream()
+                    .filter(subscription -> subscription.qos() == qos && table.get(subscription.key()) == null)
+                    .toList();
+            session.runFirst(List.of(
+                    () -> runForEach(imported, queues::checkSubscribe),
+                    () -> session.runFirst(restore(imported)),
+                    () -> consume(qos)));
+        });
     }
 
     /** Changes the expiry of the stored session, or deletes it for an expiry of 0. */
@@ -112,19 +140,31 @@ final class SubscriptionHandler {
             session.runFirst(List.of(
                     () -> runForEach(IntStream.range(0, codes.length).boxed().toList(), this::evaluate),
                     queues::deleteStale,
+                    this::discardImported,
                     // Bind before unbinding, so that a changed subscription misses nothing.
                     () -> queues.bind(subscriptions),
-                    () -> runForEach(
-                            subscriptions.stream()
-                                    .filter(queues::usesOwnQueue)
-                                    .map(TopicSubscription::qos)
-                                    .distinct()
-                                    .toList(),
-                            deliveries::consumeOwn),
+                    () -> runForEach(newQosLevels(), SubscriptionHandler.this::checkAndConsume),
                     () -> runForShared(subscriptions, deliveries::consumeShared),
                     () -> queues.unbind(granted.keySet(), subscriptions),
                     () -> runForShared(subscriptions, queues::updateSharedExpiry),
                     this::acknowledge));
+        }
+
+        /** Returns the QoS of each queue that this request is the first to use. */
+        private List<Integer> newQosLevels() {
+            return granted.values().stream()
+                    .filter(queues::usesOwnQueue)
+                    .map(subscription -> Math.min(1, subscription.qos()))
+                    .filter(qos -> !isConsumed[qos])
+                    .distinct()
+                    .toList();
+        }
+
+        /** Repeats a clean start's deletion, because a migration may have copied the old session again. */
+        private void discardImported() {
+            if (session.options().isCleanStart()) {
+                session.withDefinitions(image -> queues.deleteStored(image, newQosLevels()));
+            }
         }
 
         private void evaluate(int index) {

@@ -128,6 +128,14 @@ abstract class MqttFixture {
                 .toList();
     }
 
+    /** Imports a session's QoS 1 queue with one subscription, as a migration does. */
+    void importSession(String id, String key) throws Exception {
+        String queue = "mqtt-subscription-" + id + "qos1";
+        com.rabbitmq.client.Channel channel = amqp();
+        channel.queueDeclare(queue, true, false, false, Map.of());
+        channel.queueBind(queue, "amq.topic", key);
+    }
+
     <T extends AutoCloseable> T closeLater(T client) {
         clients.add(client);
         return client;

@@ -16,6 +16,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.leveret.node.LoggedLines;
 import io.leveret.node.control.ExternalUsers;
 import io.leveret.testing.MqttClient;
+import io.leveret.testing.MqttProperty;
 import io.leveret.testing.StompClient;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -218,6 +219,21 @@ class MqttLoginTest extends MqttFixture {
         assertThat(device().withWill("dev1/t", "", 0).tryConnect("dev2", true).code())
                 .isEqualTo(0x87);
         assertThat(device().connect("dev.*", true).subscribe("dev/+/t", 1)).isEqualTo(0x87);
+    }
+
+    @Test
+    void checksSessionImportedAfterConnect() throws Exception {
+        MqttClient denied = device().connect("dev1", false, MqttProperty.SESSION_EXPIRY.of(600));
+        importSession("dev1", "secret");
+        denied.sendSubscribe(List.of("dev1/new"), 1);
+        assertDisconnected(denied, 0x87);
+
+        MqttClient allowed = device().connect("dev2", false, MqttProperty.SESSION_EXPIRY.of(600));
+        importSession("dev2", "dev2.old");
+        client("p").publish("dev2/old", "kept", 1);
+        assertThat(allowed.subscribe("dev2/new", 1)).isEqualTo(1);
+        assertThat(allowed.receive().text()).isEqualTo("kept");
+        assertThat(allowed.unsubscribe("dev2/old")).isZero();
     }
 
     @Test

@@ -112,6 +112,20 @@ class MqttSessionsTest extends MqttFixture {
         assertThat(duplicates).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600})
+    void cleanStartDiscardsSessionImportedAfterConnect(int expirySeconds) throws Exception {
+        MqttClient client = client("c", SESSION_EXPIRY.of(expirySeconds));
+        importSession("c", "old");
+        client.subscribe("first", 2);
+        client.subscribe("second", 1);
+        MqttClient publisher = client("p");
+        for (String topic : List.of("old", "first", "second")) {
+            publisher.publish(topic, topic, 1);
+        }
+        assertThat(receive(client, 2)).containsExactly("first", "second");
+    }
+
     @Test
     void ignoresAckFromPreviousConnection() throws Exception {
         MqttClient first = persistent("c", 600);

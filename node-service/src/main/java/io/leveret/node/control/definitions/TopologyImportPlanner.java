@@ -7,6 +7,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
@@ -135,6 +136,13 @@ final class TopologyImportPlanner {
                 entry.arguments());
         if (kind == Kind.QUEUE && QueueKind.of(binding.destination().name()).isInternal()) {
             entry.skip("an internal queue cannot be bound");
+            return;
+        }
+        String destination = binding.destination().name();
+        if (kind == Kind.QUEUE
+                && MqttQueueNames.isSubscription(destination)
+                && plan.image().owner(new QueueName(binding.source().vhost(), destination)) != null) {
+            entry.skip("the MQTT client is connected with a clean session");
             return;
         }
         ExchangeDefinition source = plan.image().exchange(binding.source());
