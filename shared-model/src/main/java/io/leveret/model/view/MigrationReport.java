@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param diskFree the fewest free bytes on any node of this cluster; each replica of a queue needs its own space
  * @param test the outcome of the test message; null if none was sent
  * @param empty true if the finish step verified that the old cluster is empty, which release 0.3.0 does not do
- * @param left describes what may remain in the old cluster after {@code migrate finish --force}
+ * @param left describes what may remain in the old cluster after {@code migrate finish --force}, and the retained
+ *     MQTT messages after a rollback
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationReport(

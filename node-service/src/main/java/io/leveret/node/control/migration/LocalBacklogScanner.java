@@ -6,6 +6,7 @@ import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MigrationView.RemainingClient;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.node.bridge.migration.MigrationException;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.migration.MigrationBacklog.QueueBacklog;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the messages and clients that remain in this cluster while a migration is rolled back to RabbitMQ. */
@@ -38,11 +40,9 @@ final class LocalBacklogScanner {
             throw new MigrationException("request to " + String.join(", ", unresponsive)
                     + " failed or timed out. See 'leveretctl cluster_status'");
         }
-        Map<QueueName, QueueFigures> statsByQueue = new HashMap<>();
+        Map<QueueName, QueueFigures> statsByQueue = statsByQueue(reports);
         List<RemainingClient> clients = new ArrayList<>();
         for (NodeReport report : reports) {
-            Objects.requireNonNull(report.queues())
-                    .forEach(queue -> statsByQueue.put(QueueName.of(queue.vhost(), queue.name()), queue.figures()));
             Objects.requireNonNull(report.connections()).forEach(connection -> clients.add(toClient(connection)));
         }
         List<QueueBacklog> queues = image.definitions().vhosts().keySet().stream()
@@ -52,6 +52,33 @@ final class LocalBacklogScanner {
                 .map(queue -> toBacklog(queue.name(), statsByQueue.get(queue.name())))
                 .toList();
         return new MigrationBacklog(queues, clients);
+    }
+
+    /** Describes the retained MQTT messages, which a rollback does not copy. Returns null if there are none. */
+    static @Nullable String describeRetained(ClusterView cluster) {
+        DefinitionsImage image = cluster.image().definitions();
+        Map<QueueName, QueueFigures> stats =
+                statsByQueue(cluster.reports(Set.of(Part.QUEUES), ClusterView.Selection.ALL));
+        String counts = image.vhosts().keySet().stream()
+                .map(vhost -> new QueueName(vhost, QueueKind.MQTT_RETAINED_NAME))
+                .filter(queue -> image.queue(queue) != null)
+                .map(queue -> toBacklog(queue, stats.get(queue)))
+                .filter(store -> !Objects.equals(store.messages(), 0L))
+                .map(store ->
+                        Objects.toString(store.messages(), "an unknown number") + " in vhost '" + store.vhost() + "'")
+                .collect(Collectors.joining(", "));
+        return counts.isEmpty()
+                ? null
+                : "retained MQTT messages are not copied (" + counts + "), so publish them again on RabbitMQ";
+    }
+
+    private static Map<QueueName, QueueFigures> statsByQueue(List<NodeReport> reports) {
+        Map<QueueName, QueueFigures> stats = new HashMap<>();
+        for (NodeReport report : reports) {
+            Objects.requireNonNull(report.queues())
+                    .forEach(queue -> stats.put(QueueName.of(queue.vhost(), queue.name()), queue.figures()));
+        }
+        return stats;
     }
 
     private static QueueBacklog toBacklog(QueueName queue, @Nullable QueueFigures stats) {

@@ -374,10 +374,17 @@ public final class MigrationResource {
             String warning = Objects.requireNonNullElse(
                     MigrationDrainCheck.blockingReason(view, false),
                     "--force has skipped the proof that nothing is left");
-            return complete(request, migration, view, warning);
+            String retained = retainedWarning(migration);
+            return complete(request, migration, view, retained == null ? warning : warning + "; " + retained);
         }
         return drainCheck.finishIfEmpty(
-                migration, request.flag("ignore-clients"), view -> complete(request, migration, view, null));
+                migration,
+                request.flag("ignore-clients"),
+                view -> complete(request, migration, view, retainedWarning(migration)));
+    }
+
+    private @Nullable String retainedWarning(Migration migration) {
+        return migration.isReverse() ? LocalBacklogScanner.describeRetained(resources.cluster()) : null;
     }
 
     /** Ends the migration. {@code warning} says what may remain in the old cluster, or is null if verified empty. */
