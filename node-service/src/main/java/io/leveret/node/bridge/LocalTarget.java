@@ -208,9 +208,14 @@ final class LocalTarget implements Target {
     @Override
     public CompletionStage<QueueDemand> queryDemand(Runnable onNoConsumers) {
         QueueHandle queue = handle;
-        return queue == null
-                ? CompletableFuture.failedFuture(new IllegalStateException("no queue"))
-                : queue.demand(onNoConsumers);
+        if (queue == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("no queue"));
+        }
+        // Counting the messages restarts the expiry, like the passive declaration with which a remote target is polled.
+        return queue.demand(onNoConsumers)
+                .thenCompose(demand -> demand.consumers() == 0 && plan.keepsTargetAlive()
+                        ? queue.counts().handle((counts, error) -> demand)
+                        : CompletableFuture.completedFuture(demand));
     }
 
     /** Polls on the event loop until the alarm clears. */

@@ -14,6 +14,10 @@ public final class MqttQueueNames {
         return queue.startsWith(SUBSCRIPTION_PREFIX) && (queue.endsWith("qos0") || queue.endsWith("qos1"));
     }
 
+    public static boolean isShared(String queue) {
+        return queue.startsWith(SHARED_PREFIX) && queue.contains("/");
+    }
+
     /** Whether RabbitMQ would keep a delayed will in a queue of this name. Leveret has no such queues. */
     public static boolean isDelayedWill(String queue) {
         return queue.startsWith("mqtt-will-");

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.definition.MqttQueueNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,24 +21,28 @@ public final class DefinitionChangeFilter {
     private static final String VHOST = "vhost";
     private static final String NAME = "name";
     private static final String VHOSTS = "vhosts";
+    private static final String EXCHANGES = "exchanges";
     private static final String QUEUES = "queues";
     private static final String BINDINGS = "bindings";
     private static final String PARAMETERS = "parameters";
 
     /** The kinds of objects that a queue depends on, in import order. */
-    public static final List<String> TOPOLOGY_KINDS = List.of(VHOSTS, "exchanges", QUEUES, BINDINGS);
+    public static final List<String> TOPOLOGY_KINDS = List.of(VHOSTS, EXCHANGES, QUEUES, BINDINGS);
 
-    public static final List<String> ALL_KINDS = Stream.concat(
+    private static final List<String> ALL_KINDS = Stream.concat(
                     TOPOLOGY_KINDS.stream(),
                     Stream.of("users", "permissions", "topic_permissions", "policies", PARAMETERS))
             .toList();
 
+    private final boolean isReverse;
     private final List<String> kinds;
     /** The source cluster's definitions as of the previous import; null before the first import. */
     private @Nullable Set<JsonNode> previous;
 
-    public DefinitionChangeFilter(List<String> kinds) {
-        this.kinds = kinds;
+    public DefinitionChangeFilter(boolean isReverse) {
+        this.isReverse = isReverse;
+        // On rollback, copy only topology. Users and policies could weaken RabbitMQ's security or alter queues.
+        this.kinds = isReverse ? TOPOLOGY_KINDS : ALL_KINDS;
     }
 
     private static List<Object> identity(String kind, JsonNode object) {
@@ -51,9 +56,17 @@ public final class DefinitionChangeFilter {
         return identity;
     }
 
-    private static boolean isExcluded(String kind, JsonNode object) {
-        return (kind.equals(PARAMETERS) && MigrationReview.isDeferred(object))
-                || (kind.equals(QUEUES) && object.path(NAME).asString("").equals(MigrationPlanner.TEST_QUEUE));
+    private boolean isExcluded(String kind, JsonNode object) {
+        String name = object.path(kind.equals(BINDINGS) ? "destination" : NAME).asString("");
+        boolean staysHere = isReverse && MqttQueueNames.isShared(name);
+        return switch (kind) {
+            case PARAMETERS -> MigrationReview.isDeferred(object);
+            case EXCHANGES -> name.equals(MigrationTransformers.SESSION_EXCHANGE);
+            case QUEUES -> staysHere || name.equals(MigrationPlanner.TEST_QUEUE);
+            case BINDINGS ->
+                staysHere || object.path("source").asString("").equals(MigrationTransformers.SESSION_EXCHANGE);
+            default -> false;
+        };
     }
 
     /** Returns the objects in the source's definitions that should be added to the destination. */

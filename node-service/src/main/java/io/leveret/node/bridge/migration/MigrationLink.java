@@ -2,16 +2,20 @@ package io.leveret.node.bridge.migration;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BridgeEndpoints;
 import io.leveret.node.bridge.plan.BridgePermissions;
 import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.plan.Declarations;
+import io.leveret.node.bridge.plan.ExchangeSpec;
 import io.leveret.node.bridge.plan.MessageTransformer;
 import io.leveret.node.bridge.plan.SourceSettings;
 import io.leveret.node.bridge.plan.SourceSpec;
 import io.leveret.node.bridge.plan.TargetSettings;
+import io.leveret.node.bridge.plan.UpstreamBinding;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,9 +88,30 @@ public record MigrationLink(
     }
 
     @Override
+    public Declarations targetDeclarations() {
+        String name = name().value();
+        if (!isReverse || !MqttQueueNames.isSubscription(name)) {
+            return Declarations.NONE;
+        }
+        String exchange = MigrationTransformers.SESSION_EXCHANGE;
+        // Overrides a policy's alternate exchange, so that a message is returned if its binding is missing.
+        Map<String, Object> arguments = Map.of("alternate-exchange", exchange);
+        return new Declarations(List.of(
+                new Declarations.QueueStep(new SourceSpec.Queue(name, true, false, queue.arguments())),
+                new Declarations.ExchangeStep(new ExchangeSpec(exchange, "direct", true, true, false, arguments)),
+                new Declarations.BindingStep(exchange, name, true, new UpstreamBinding(name, Map.of()))));
+    }
+
+    @Override
     public boolean isCompatibleWith(BridgePlan running) {
         return running instanceof MigrationLink link
                 && equals(new MigrationLink(link.queue, link.remoteAddresses, link.isReverse, isDraining, author));
+    }
+
+    /** A queue must not expire here while its clients and backlog may still be in the other cluster. */
+    @Override
+    public boolean keepsTargetAlive() {
+        return !name().value().equals(MigrationPlanner.TEST_QUEUE);
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class MigrationPlanner implements Planner {
 
     private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans plans) {
         List<QueueDefinition> queues = image.queues(vhost).values().stream()
-                .filter(MigrationPlanner::canMigrate)
+                .filter(queue -> canMigrate(queue, migration.isReverse()))
                 .toList();
         try {
             List<BrokerAddress> remote = addresses(migration, vhost);
@@ -84,13 +84,14 @@ public final class MigrationPlanner implements Planner {
 
     /**
      * Excludes exclusive queues, which belong to one connection, streams, which cannot be emptied, and delayed MQTT
-     * wills, which only RabbitMQ can cancel.
+     * wills, which only RabbitMQ can cancel. A rollback also excludes shared subscriptions, which RabbitMQ lacks.
      */
-    private static boolean canMigrate(QueueDefinition queue) {
+    private static boolean canMigrate(QueueDefinition queue, boolean isReverse) {
         boolean isWill = MqttQueueNames.isDelayedWill(queue.name().value())
                 && queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument());
         return !queue.isExclusive()
                 && !isWill
+                && !(isReverse && MqttQueueNames.isShared(queue.name().value()))
                 && !QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }
 

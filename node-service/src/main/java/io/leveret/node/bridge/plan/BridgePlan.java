@@ -95,6 +95,11 @@ public interface BridgePlan {
         return false;
     }
 
+    /** Returns whether an on-demand bridge keeps its local target queue from expiring while it runs. */
+    default boolean keepsTargetAlive() {
+        return false;
+    }
+
     /** Returns the bindings that a federated exchange needs upstream. {@code suffix} identifies its relay exchange. */
     default Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
         return Set.of();

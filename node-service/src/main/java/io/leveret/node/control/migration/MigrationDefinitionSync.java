@@ -1,5 +1,6 @@
 package io.leveret.node.control.migration;
 
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.node.bridge.migration.DefinitionChangeFilter;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationReview;
@@ -30,7 +31,7 @@ public final class MigrationDefinitionSync {
 
     private final MetadataStore store;
     private final LocalDefinitions definitions;
-    private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(List.of());
+    private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(false);
     /** Start time and direction of the migration being synchronised, used to detect a new or reversed migration. */
     private List<Object> currentKey = List.of();
 
@@ -47,15 +48,13 @@ public final class MigrationDefinitionSync {
                 || !isFirstNode(image)
                 || !MigrationResource.isAuthorAdmin(migration, image.definitions())) {
             currentKey = List.of();
-            changeFilter = new DefinitionChangeFilter(List.of());
+            changeFilter = new DefinitionChangeFilter(false);
             return List.of();
         }
         List<Object> key = List.of(migration.startedAtMillis(), migration.isReverse());
         if (!key.equals(currentKey)) {
             currentKey = key;
-            // On rollback, copy only topology. Users and policies could weaken RabbitMQ's security or alter queues.
-            changeFilter = new DefinitionChangeFilter(
-                    migration.isReverse() ? DefinitionChangeFilter.TOPOLOGY_KINDS : DefinitionChangeFilter.ALL_KINDS);
+            changeFilter = new DefinitionChangeFilter(migration.isReverse());
         }
         String host = "the other cluster";
         try {
@@ -109,6 +108,7 @@ public final class MigrationDefinitionSync {
         for (String kind : DefinitionChangeFilter.TOPOLOGY_KINDS) {
             for (JsonNode element : toCopy.path(kind)) {
                 try {
+                    checkNotCleanSession(api, element);
                     api.send("POST", DEFINITIONS_PATH, Map.of(kind, List.of(element)));
                 } catch (MigrationException e) {
                     omitted.put(element, String.valueOf(e.getMessage()));
@@ -116,6 +116,17 @@ public final class MigrationDefinitionSync {
             }
         }
         return omitted;
+    }
+
+    /** Refuses a binding to the queue of a clean MQTT session, which RabbitMQ's import would accept. */
+    private static void checkNotCleanSession(SourceClusterApi api, JsonNode element) throws MigrationException {
+        String queue = element.path("destination").asString("");
+        if (MqttQueueNames.isSubscription(queue)
+                && api.get(SourceClusterApi.path("queues", element.path("vhost").asString(""), queue))
+                        .path("exclusive")
+                        .asBoolean(false)) {
+            throw new MigrationException("the MQTT client is connected with a clean session");
+        }
     }
 
     private static List<String> describeOmitted(ObjectNode toCopy, Map<JsonNode, String> omitted) {

@@ -141,7 +141,7 @@ final class MigrationStatus {
             MovingQueue link = links.remove(List.of(backlog.vhost(), backlog.name()));
             // Add the bridge's unacked messages, except on rollback, where the local counts already include them.
             long unacked = link == null || migration.isReverse() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
-            rows.add(withBacklog(link == null ? rowWithoutLink(image, backlog) : link, backlog, unacked));
+            rows.add(withBacklog(link == null ? rowWithoutLink(migration, image, backlog) : link, backlog, unacked));
         }
         links.values().forEach(queue -> rows.add(withBacklog(queue, absentQueueBacklog(queue, error), 0)));
         rows.sort(Comparator.comparing(MovingQueue::vhost).thenComparing(MovingQueue::name));
@@ -152,11 +152,17 @@ final class MigrationStatus {
         return new QueueBacklog(link.vhost(), link.name(), error == null ? Long.valueOf(0) : null, 0, null);
     }
 
-    private static MovingQueue rowWithoutLink(ClusterImage image, QueueBacklog queue) {
+    private static MovingQueue rowWithoutLink(Migration migration, ClusterImage image, QueueBacklog queue) {
         if (QueueKind.of(queue.name()) == QueueKind.DELAY) {
             return idleRow(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
         } else if (MqttQueueNames.isDelayedWill(queue.name())) {
             return idleRow(queue.vhost(), queue.name(), "waiting", "RabbitMQ publishes a delayed will when it is due");
+        } else if (migration.isReverse() && MqttQueueNames.isShared(queue.name())) {
+            return idleRow(
+                    queue.vhost(),
+                    queue.name(),
+                    "waiting",
+                    "RabbitMQ has no shared subscriptions: consume the messages here, or delete the queue");
         }
         return image.definitions().queue(QueueName.of(queue.vhost(), queue.name())) == null
                 ? idleRow(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")

@@ -12,7 +12,7 @@ class DefinitionChangeFilterTest {
     private static final String BINDING =
             "'bindings':[{'vhost':'/','source':'e','destination':'q','destination_type':'queue','routing_key':'k'}]";
 
-    private final DefinitionChangeFilter later = new DefinitionChangeFilter(DefinitionChangeFilter.ALL_KINDS);
+    private final DefinitionChangeFilter later = new DefinitionChangeFilter(false);
 
     /** Single quotes stand for double ones. */
     private static JsonNode file(String... members) {
@@ -23,6 +23,23 @@ class DefinitionChangeFilterTest {
         JsonNode wanted = later.selectChanges(there, here);
         later.completeRound(there, List.of());
         return wanted;
+    }
+
+    @Test
+    void rollbackOmitsSharedSubscriptions() {
+        JsonNode source = file(
+                "'queues':[{'name':'mqtt-shared-g/t'},{'name':'mqtt-shared-jobs'}]",
+                "'bindings':[{'source':'amq.topic','destination':'mqtt-shared-g/t'}]");
+        assertThat(new DefinitionChangeFilter(true).selectChanges(source, file()))
+                .isEqualTo(file("'queues':[{'name':'mqtt-shared-jobs'}]"));
+    }
+
+    @Test
+    void omitsTheExchangeOfAnEarlierRollback() {
+        JsonNode source = file(
+                "'exchanges':[{'name':'leveret-migration-mqtt'}]",
+                "'bindings':[{'source':'leveret-migration-mqtt','destination':'mqtt-subscription-cqos1'}]");
+        assertThat(round(source, file())).isEmpty();
     }
 
     @Test

@@ -9,10 +9,22 @@ import io.leveret.node.broker.message.Property;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MigrationTransformersTest {
     private static SourceMessage taken(byte[] header) {
         return new SourceMessage(1, new Message("events", "order.new", header, new byte[3], true), false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.b, leveret-migration-mqtt, a.b", "mqtt-subscription-otherqos1, '', mqtt-subscription-cqos1"})
+    void keepsTopicUnlessItNamesASession(String topic, String exchange, String routingKey) {
+        Message message = new Message("amq.topic", topic, MessageProperties.NONE, new byte[0], true);
+        assertThat(MigrationTransformers.reverse("mqtt-subscription-cqos1")
+                        .transform(new SourceMessage(1, message, false), 0))
+                .extracting(Message::exchange, Message::routingKey)
+                .containsExactly(exchange, routingKey);
     }
 
     @Test
