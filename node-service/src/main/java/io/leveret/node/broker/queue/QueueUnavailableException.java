@@ -5,4 +5,8 @@ public final class QueueUnavailableException extends RuntimeException {
     public QueueUnavailableException(String reason) {
         super(reason);
     }
+
+    public static QueueUnavailableException leaderChanged() {
+        return new QueueUnavailableException("its leader has changed");
+    }
 }

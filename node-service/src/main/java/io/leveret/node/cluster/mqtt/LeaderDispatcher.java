@@ -3,11 +3,11 @@ package io.leveret.node.cluster.mqtt;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.MqttQueues;
+import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.leader.CompactedQueue;
 import io.leveret.node.cluster.replication.leader.Leadership;
-import io.leveret.node.cluster.replication.leader.RestoreHandler;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashSet;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class LeaderDispatcher {
         QueuePlacement placement = context.store().cluster().placement(name);
         LocalReplica replica = placement == null ? null : context.replicas().replica(placement.incarnation());
         if (placement == null || replica == null) {
-            return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
+            return CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged());
         }
         return CompletableFuture.completedFuture(placement.epoch())
                 .thenComposeAsync(
@@ -50,7 +50,7 @@ final class LeaderDispatcher {
                             Leadership leadership = replica.leadership(epoch);
                             CompactedQueue queue = leadership == null ? null : leadership.compacted();
                             return queue == null
-                                    ? CompletableFuture.failedFuture(RestoreHandler.leaderChanged())
+                                    ? CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged())
                                     : action.apply(queue);
                         },
                         replica.executor());

@@ -1,12 +1,12 @@
 package io.leveret.node.cluster.mqtt;
 
 import io.leveret.node.broker.mqtt.SessionRecord;
+import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.TaskOwner;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.replication.leader.CompactedQueue;
-import io.leveret.node.cluster.replication.leader.RestoreHandler;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +51,7 @@ final class OwnerEviction {
         String epoch = record.owner().epoch();
         TaskOwner holder = store.cluster().tasks().get(epoch);
         if (!queue.isServing()) {
-            result.completeExceptionally(RestoreHandler.leaderChanged());
+            result.completeExceptionally(QueueUnavailableException.leaderChanged());
         } else if (holder == null) {
             store.whenPropagated()
                     .whenCompleteAsync(

@@ -10,7 +10,6 @@ import io.leveret.node.broker.mqtt.SessionRecord.State;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.replication.leader.CompactedQueue;
-import io.leveret.node.cluster.replication.leader.RestoreHandler;
 import io.leveret.node.runtime.Cancellable;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -237,7 +236,7 @@ final class SessionCoordinator {
 
     private void pollWill(String clientId, boolean isWithdrawing, int polls, CompletableFuture<Boolean> result) {
         if (!queue.isServing()) {
-            result.completeExceptionally(RestoreHandler.leaderChanged());
+            result.completeExceptionally(QueueUnavailableException.leaderChanged());
             return;
         }
         if (isWithdrawing) {

@@ -2,7 +2,6 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.replication.leader.Leadership;
-import io.leveret.node.cluster.replication.leader.RestoreHandler;
 import io.leveret.node.cluster.replication.leader.RestorePage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,14 +18,14 @@ public final class QueueRestore {
     public static CompletionStage<RestorePage.Progress> put(
             @Nullable LocalReplica replica, long epoch, RestorePage page) {
         if (replica == null) {
-            return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
+            return CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged());
         }
         CompletableFuture<RestorePage.Progress> future = new CompletableFuture<>();
         // Not run inside a future, so that an exception reaches the executor and takes the replica out of service.
         replica.executor().execute(() -> {
             Leadership leadership = replica.leadership(epoch);
             if (leadership == null) {
-                future.completeExceptionally(RestoreHandler.leaderChanged());
+                future.completeExceptionally(QueueUnavailableException.leaderChanged());
             } else {
                 leadership.restore(page, future);
             }

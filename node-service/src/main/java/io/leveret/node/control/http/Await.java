@@ -5,6 +5,7 @@ import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.LoginsOverloadedException;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.queue.QueueFullException;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.runtime.Interruption;
@@ -91,7 +92,7 @@ public final class Await {
         if (failure instanceof DefinitionsUnavailableException) {
             return ControlApiException.unknownOutcome(String.valueOf(failure.getMessage()));
         }
-        if (failure instanceof QueueUnavailableException) {
+        if (failure instanceof QueueUnavailableException || failure instanceof QueueFullException) {
             return ControlApiException.badRequest(String.valueOf(failure.getMessage()));
         }
         if (failure instanceof LoginsOverloadedException) {

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueLeader;
@@ -114,7 +115,7 @@ public final class CompactedQueue {
     /** @throws QueueUnavailableException unless the queue {@link #isServing} */
     public void requireServing() {
         if (!isServing()) {
-            throw RestoreHandler.leaderChanged();
+            throw QueueUnavailableException.leaderChanged();
         }
     }
 
@@ -156,7 +157,7 @@ public final class CompactedQueue {
     private void read(
             List<LiveMessage> entries, Map<MessageId, MessageCopy> found, CompletableFuture<List<MessageCopy>> result) {
         if (isClosed) {
-            result.completeExceptionally(RestoreHandler.leaderChanged());
+            result.completeExceptionally(QueueUnavailableException.leaderChanged());
         } else if (entries.isEmpty()) {
             result.complete(List.copyOf(found.values()));
         } else {
@@ -432,8 +433,8 @@ public final class CompactedQueue {
     void close() {
         isClosed = true;
         memory.update(0, 0);
-        pendingWrites.forEach(
-                write -> executor().execute(() -> write.future.completeExceptionally(RestoreHandler.leaderChanged())));
+        pendingWrites.forEach(write -> executor()
+                .execute(() -> write.future.completeExceptionally(QueueUnavailableException.leaderChanged())));
         pendingWrites.clear();
     }
 }

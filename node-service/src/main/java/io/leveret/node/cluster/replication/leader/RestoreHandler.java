@@ -3,11 +3,11 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueCounts;
+import io.leveret.node.broker.queue.QueueFullException;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
-import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import io.leveret.node.cluster.replication.leader.RestorePage.Progress;
@@ -72,8 +72,7 @@ public final class RestoreHandler {
             Message message = saved.message();
             if (compacted != null && !compacted.checkCapacity(message.routingKey(), message.body().length)) {
                 future.completeExceptionally(
-                        new BrokerException(
-                                BrokerException.Kind.PRECONDITION_FAILED,
+                        new QueueFullException(
                                 "the retained store is full. Give the nodes a larger heap or delete retained messages, and repeat the restore"));
                 return;
             }
@@ -95,11 +94,7 @@ public final class RestoreHandler {
 
     /** Fails the pending pages when the leadership ends. */
     void close() {
-        pending.forEach(page -> page.future.completeExceptionally(leaderChanged()));
+        pending.forEach(page -> page.future.completeExceptionally(QueueUnavailableException.leaderChanged()));
         pending.clear();
-    }
-
-    public static QueueUnavailableException leaderChanged() {
-        return new QueueUnavailableException("its leader has changed");
     }
 }
