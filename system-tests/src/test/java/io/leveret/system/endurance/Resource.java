@@ -4,10 +4,12 @@ import java.util.List;
 
 /** A resource of a node, with the limit for any sample and for its growth after the warm-up. */
 enum Resource {
-    LIVE_HEAP_MIB(192, 12),
+    /** The Raft log and the timeline add about 0.2 MiB per round until they reach their bounds. */
+    LIVE_HEAP_MIB(192, 8),
     /** The production checklist allows twice the heap. Below that, the collector may commit more at any time. */
     RESIDENT_MIB(1024, Double.POSITIVE_INFINITY),
-    THREADS(200, 10),
+    /** A fault adds up to 40 pooled threads, which end when they are idle. */
+    THREADS(250, 15),
     DESCRIPTORS(400, 30),
     /** Files of 64 MiB: eight full ones, the current one, two spares, and one that is being reclaimed. */
     LOG_MIB(800, 160),

@@ -24,6 +24,7 @@ public final class Topology {
     private static final long MAX_AGE_SECONDS = 120;
 
     private final Cluster cluster;
+    private int editIndex;
 
     public Topology(Cluster cluster) {
         this.cluster = cluster;
@@ -56,7 +57,8 @@ public final class Topology {
 
     /** Replaces the top policy, and returns its keys. It omits the backlog, whose replicas must stay for samples to be comparable. */
     public String editPolicy(Random random) throws Exception {
-        String keys = POLICY_EDITS.get(random.nextInt(POLICY_EDITS.size()));
+        editIndex = (editIndex + random.nextInt(1, POLICY_EDITS.size())) % POLICY_EDITS.size();
+        String keys = POLICY_EDITS.get(editIndex);
         putPolicy("edited", "^(?!" + Flow.ARCHIVE.queue() + ")", 1, "{'inherit':true," + keys + "}");
         return keys;
     }
