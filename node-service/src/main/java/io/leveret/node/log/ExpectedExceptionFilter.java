@@ -5,10 +5,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
-/** Unless the level is debug, suppresses the stack traces that libraries log for expected failures. Thread-safe. */
+/** Unless the level is debug, suppresses what libraries log for expected failures. Thread-safe. */
 final class ExpectedExceptionFilter extends TurboFilter {
     private static final List<ExpectedFailure> EXPECTED_FAILURES = List.of(
             // The Raft leader contacted a node that is starting or stopping, and will retry.
@@ -29,6 +30,10 @@ final class ExpectedExceptionFilter extends TurboFilter {
                     "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
                     "Resolving class java.lang.Illegal"));
 
+    /** These read as if the broker were exiting. Only Hazelcast stops, and the node logs why if it restarts it. */
+    private static final Set<String> HAZELCAST_SHUTDOWN_MESSAGES =
+            Set.of("Could not join cluster. Shutting down now!", "Terminating forcefully...");
+
     /** @param exception a substring of the exception's class name or message */
     private record ExpectedFailure(String loggerPrefix, String exception) {}
 
@@ -41,10 +46,14 @@ final class ExpectedExceptionFilter extends TurboFilter {
             Object @Nullable [] args,
             @Nullable Throwable thrown) {
         Object lastArg = args == null || args.length == 0 ? thrown : args[args.length - 1];
-        boolean isHidden = lastArg instanceof Throwable failure
-                && EXPECTED_FAILURES.stream()
+        boolean isExpected = lastArg instanceof Throwable failure
+                ? EXPECTED_FAILURES.stream()
                         .anyMatch(expected -> logger.getName().startsWith(expected.loggerPrefix)
                                 && failure.toString().contains(expected.exception))
+                : format != null
+                        && logger.getName().equals("com.hazelcast.instance.impl.Node")
+                        && HAZELCAST_SHUTDOWN_MESSAGES.contains(format);
+        boolean isHidden = isExpected
                 && !logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).isDebugEnabled();
         return isHidden ? FilterReply.DENY : FilterReply.NEUTRAL;
     }

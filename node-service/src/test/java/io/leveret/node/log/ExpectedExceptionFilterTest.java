@@ -47,6 +47,16 @@ class ExpectedExceptionFilterTest {
     }
 
     @Test
+    void hidesHazelcastShutdown() {
+        Logger node = context.getLogger("com.hazelcast.instance.impl.Node");
+        node.error("Could not join cluster. Shutting down now!");
+        node.warn("Terminating forcefully...");
+        node.error("Node creation failed");
+
+        assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("Node creation failed");
+    }
+
+    @Test
     void onlyRoutineFailuresAreHiddenAndDebugShowsThem() {
         Logger ratis = context.getLogger(RaftServer.Division.class);
         Exception starting = new ServerNotReadyException("current state is NEW");
