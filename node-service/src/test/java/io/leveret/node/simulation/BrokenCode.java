@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BrokenCode extends ClassLoader {
     private static final String OURS = "io.leveret.node.";
-    private static final Path SOURCES = Path.of("src/main/java/io/leveret/node");
+    static final Path SOURCES = Path.of("src/main/java/io/leveret/node");
 
     private final Path classes;
 

@@ -22,7 +22,7 @@ class BrokenLineTest {
     private static final String CORE = "cluster/replication/core/";
     private static final String DISK = "cluster/replication/storage/ReplicaDisk.java";
 
-    private record Line(String loss, String file, String part, String replacement, long seed) {}
+    record Line(String loss, String file, String part, String replacement, long seed) {}
 
     private static final List<Line> LINES = List.of(
             new Line("undo leaves ids known", CORE + "ReplicaState.java", "        knownIds.remove(id);\n", "", 5),
@@ -257,7 +257,7 @@ class BrokenLineTest {
             new Line(
                     "a claim does not repeat requeues",
                     "broker/queue/core/ClaimHandler.java",
-                    "settlements.repeat(requeue, purpose)",
+                    "settlements.repeat(requeue, subscription.options())",
                     "{}",
                     9),
             new Line(
@@ -362,6 +362,11 @@ class BrokenLineTest {
 
     @TempDir
     Path directory;
+
+    static Stream<Line> allLines() {
+        return Stream.of(LINES, DUPLICATE_LINES, RETRY_LINES, JOURNAL_LINES, SITE_LINES, PAIR_LINES)
+                .flatMap(List::stream);
+    }
 
     @TestFactory
     Stream<DynamicTest> theSimulationNotices() {
