@@ -18,8 +18,9 @@ final class ExpectedExceptionFilter extends TurboFilter {
             new ExpectedFailure("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
             // The gRPC caller has timed out, or its node is down.
             new ExpectedFailure("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
-            // A request was sent just as the connection to a failed Raft leader closed. The caller gets an error.
+            // A request was sent just as this node closed or replaced its Raft connection. The caller gets an error.
             new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
+            new ExpectedFailure("org.apache.ratis.grpc.client", "is already CLOSED"),
             // During a partition, Hazelcast rejects requests from members that it has removed. They rejoin later.
             new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
             // Members reject partition requests from a leader that they do not know yet. The partitions hold no data.

@@ -1,6 +1,7 @@
 package io.leveret.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,11 +11,14 @@ import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.internal.partition.operation.FetchPartitionStateOperation;
 import com.hazelcast.spi.exception.CallerNotMemberException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.grpc.client.GrpcClientRpc;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.PeerProxyMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +48,20 @@ class ExpectedExceptionFilterTest {
         leader.error("heap", new ExecutionException(new OutOfMemoryError()));
 
         assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("heap");
+    }
+
+    @Test
+    void hidesRequestOnClosedRaftConnection() {
+        RaftPeer peer = RaftPeer.newBuilder().setId("b").build();
+        PeerProxyMap<Closeable> connections = new PeerProxyMap<>("client", ignored -> () -> {});
+        connections.addRaftPeers(peer);
+        connections.close();
+        Throwable closed = catchThrowable(() -> connections.getProxy(peer.getId()));
+
+        context.getLogger(GrpcClientRpc.class).error("client", closed);
+        context.getLogger(RaftServer.Division.class).error("server", closed);
+
+        assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("server");
     }
 
     @Test
