@@ -52,7 +52,8 @@ final class Node {
     }
 
     void kill() {
-        if (process != null) {
+        // On a process that has exited, onExit() would wait for any process that has reused its PID.
+        if (process != null && process.isAlive()) {
             process.destroyForcibly().onExit().join();
         }
     }

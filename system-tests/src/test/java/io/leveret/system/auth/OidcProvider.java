@@ -3,6 +3,7 @@ package io.leveret.system.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Certificates;
+import io.leveret.system.harness.Processes;
 import io.leveret.system.harness.Requirement;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
@@ -191,6 +192,6 @@ public final class OidcProvider implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        Processes.kill(process);
     }
 }

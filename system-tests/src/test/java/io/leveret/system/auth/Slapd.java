@@ -3,6 +3,7 @@ package io.leveret.system.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.Processes;
 import io.leveret.system.harness.Requirement;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
@@ -129,7 +130,7 @@ public final class Slapd implements AutoCloseable {
 
     /** kill -9: its connections close, and new ones are refused. */
     public void stop() {
-        process.destroyForcibly().onExit().join();
+        Processes.kill(process);
     }
 
     /** SIGSTOP: connections are still accepted, and nothing is answered. */

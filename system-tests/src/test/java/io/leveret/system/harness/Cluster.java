@@ -518,7 +518,7 @@ public final class Cluster extends BrokerCluster {
                     .until(() -> !process(name).isAlive() || isReady(host, port));
         } catch (ConditionTimeoutException e) {
             // Otherwise each later test of this cluster would wait as long.
-            process(name).destroyForcibly().onExit().join();
+            Processes.kill(process(name));
         }
         assertThat(process(name).isAlive())
                 .withFailMessage(() -> name + " did not become usable, see " + directory() + ". Its log ends with:\n"

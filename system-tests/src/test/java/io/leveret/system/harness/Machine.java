@@ -122,6 +122,6 @@ public final class Machine implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.values().forEach(each -> each.destroyForcibly().onExit().join());
+        processes.values().forEach(Processes::kill);
     }
 }

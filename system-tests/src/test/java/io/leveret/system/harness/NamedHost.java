@@ -172,7 +172,7 @@ public final class NamedHost implements AutoCloseable {
     /** Kills all processes. The host can be started again. */
     @Override
     public void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        processes.forEach(Processes::kill);
         processes.clear();
     }
 }
