@@ -5,7 +5,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
@@ -29,14 +28,30 @@ final class ExpectedExceptionFilter extends TurboFilter {
             // Hazelcast's rejection arrives as an exception, which is never deserialised. The request times out.
             new ExpectedFailure(
                     "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
-                    "Resolving class java.lang.Illegal"));
+                    "Resolving class java.lang.Illegal"),
+            new ExpectedFailure(
+                    "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
+                    "Resolving class com.hazelcast.transaction.TransactionException"));
 
-    /** These read as if the broker were exiting. Only Hazelcast stops, and the node logs why if it restarts it. */
-    private static final Set<String> HAZELCAST_SHUTDOWN_MESSAGES =
-            Set.of("Could not join cluster. Shutting down now!", "Terminating forcefully...");
+    /** Failures that are logged without their exception. */
+    private static final List<ExpectedFailure> EXPECTED_MESSAGES = List.of(
+            // These read as if the broker were exiting. Only Hazelcast stops, and the node logs why if it restarts it.
+            new ExpectedFailure("com.hazelcast.instance.impl.Node", "Could not join cluster. Shutting down now!"),
+            new ExpectedFailure("com.hazelcast.instance.impl.Node", "Terminating forcefully..."),
+            // A membership change aborted the merge after a network partition. Its initiator warns, and retries.
+            new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "lock cluster state!"),
+            new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "Locking failed for"),
+            new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "Cluster state change ["),
+            // A removed leader sent its partition table, which is ignored.
+            new ExpectedFailure("com.hazelcast.internal.partition", "from an unknown member!"));
 
-    /** @param exception a substring of the exception's class name or message */
-    private record ExpectedFailure(String loggerPrefix, String exception) {}
+    /** @param text a substring of the exception's class name or message, or of the log message */
+    private record ExpectedFailure(String loggerPrefix, String text) {
+        boolean matches(Logger logger, Object failure) {
+            return logger.getName().startsWith(loggerPrefix)
+                    && failure.toString().contains(text);
+        }
+    }
 
     @Override
     public FilterReply decide(
@@ -48,12 +63,10 @@ final class ExpectedExceptionFilter extends TurboFilter {
             @Nullable Throwable thrown) {
         Object lastArg = args == null || args.length == 0 ? thrown : args[args.length - 1];
         boolean isExpected = lastArg instanceof Throwable failure
-                ? EXPECTED_FAILURES.stream()
-                        .anyMatch(expected -> logger.getName().startsWith(expected.loggerPrefix)
-                                && failure.toString().contains(expected.exception))
+                ? EXPECTED_FAILURES.stream().anyMatch(expected -> expected.matches(logger, failure))
                 : format != null
-                        && logger.getName().equals("com.hazelcast.instance.impl.Node")
-                        && HAZELCAST_SHUTDOWN_MESSAGES.contains(format);
+                        && level.isGreaterOrEqual(Level.WARN)
+                        && EXPECTED_MESSAGES.stream().anyMatch(expected -> expected.matches(logger, format));
         boolean isHidden = isExpected
                 && !logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).isDebugEnabled();
         return isHidden ? FilterReply.DENY : FilterReply.NEUTRAL;

@@ -8,9 +8,14 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
+import com.hazelcast.internal.cluster.impl.operations.CommitClusterStateOp;
+import com.hazelcast.internal.cluster.impl.operations.LockClusterStateOp;
 import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.internal.partition.operation.FetchPartitionStateOperation;
 import com.hazelcast.spi.exception.CallerNotMemberException;
+import com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler;
+import com.hazelcast.transaction.TransactionException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
@@ -62,6 +67,33 @@ class ExpectedExceptionFilterTest {
         context.getLogger(RaftServer.Division.class).error("server", closed);
 
         assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("server");
+    }
+
+    @Test
+    void abortedMergeLogsOnlyTheInitiatorsWarning() {
+        String cause = "Can not lock cluster state! Member list versions are not matching!";
+        String warning = "While changing cluster state to FROZEN! java.lang.IllegalStateException: " + cause;
+        Logger lock = context.getLogger(LockClusterStateOp.class);
+
+        lock.error(cause);
+        lock.error("Still have pending migration tasks, cannot lock cluster state!");
+        lock.error("Locking failed for [10.0.0.1]:5701");
+        context.getLogger(CommitClusterStateOp.class).error("Cluster state change [ACTIVE -> FROZEN] failed");
+        Exception rejection = new SecurityException("Resolving class " + TransactionException.class.getName());
+        context.getLogger(InboundResponseHandler.class).error("response", rejection);
+        context.getLogger(TcpIpJoiner.class).warn(warning);
+        lock.error("heap", new OutOfMemoryError());
+
+        assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly(warning, "heap");
+    }
+
+    @Test
+    void hidesPartitionTableFromRemovedLeader() {
+        Logger partitions = context.getLogger(InternalPartitionService.class);
+        partitions.error("Received partition table update from an unknown member! => Sender: [10.0.0.1]:5701! ");
+        partitions.error("Failed to finalize migration");
+
+        assertThat(lines.list).map(ILoggingEvent::getMessage).containsExactly("Failed to finalize migration");
     }
 
     @Test
