@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Asks one chosen node through its control API, where the admin would ask any. Thread-safe. */
@@ -53,6 +55,19 @@ public final class ControlApi {
                     "rabbit%d answers %s %s with %d %s".formatted(node, method, path, response.status(), text));
         }
         return new BrokerCluster.Answer(response.status(), text);
+    }
+
+    /** Returns the node's stored timeline entries, from all pages. */
+    public List<JsonNode> timeline(int node) throws IOException, InterruptedException {
+        List<JsonNode> entries = new ArrayList<>();
+        String cursor = "";
+        JsonNode page;
+        do {
+            page = get(node, "/node/timeline?after=" + cursor);
+            page.path("entries").forEach(entries::add);
+            cursor = page.path("next").asString();
+        } while (page.path("more").asBoolean());
+        return entries;
     }
 
     /** Returns the Raft leader as the given node sees it, or zero if there is none. */

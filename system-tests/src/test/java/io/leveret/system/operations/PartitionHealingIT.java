@@ -216,9 +216,7 @@ class PartitionHealingIT {
     }
 
     private List<String> events(int asked) throws Exception {
-        return api.get(asked, "/node/timeline")
-                .path("entries")
-                .valueStream()
+        return api.timeline(asked).stream()
                 .map(entry -> entry.at("/action/verb").asString() + " "
                         + entry.at("/action/name").asString())
                 .toList();

@@ -100,9 +100,7 @@ class TimelineIT {
                         "rmq-cli|cli|save user tl|done",
                         "rmq-cli|cli|save user tl|done");
         assertThat(cluster.ctl(3, "timeline", "--kind", "user").out()).contains("save user tl", "password was set");
-        assertThat(control.get(2, "/node/timeline").toString())
-                .contains("amqp://u:")
-                .doesNotContain("hunter2", hash);
+        assertThat(control.timeline(2).toString()).contains("amqp://u:").doesNotContain("hunter2", hash);
         HttpRequest asUser = HttpRequest.newBuilder(URI.create(cluster.adminUrl() + "/api/timeline"))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("tl:hunter2".getBytes()))
                 .build();
