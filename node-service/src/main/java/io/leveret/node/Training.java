@@ -11,9 +11,8 @@ import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.NodeServer;
 import io.leveret.node.training.TrainingClients;
+import io.leveret.node.training.TrainingPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,13 +45,6 @@ public final class Training {
     private static final int MESSAGES_PER_RECONNECT = 100;
     private static final int RECONNECTING_THREADS = 16;
     private static final int NODE_COUNT = 3;
-    private static final String LOOPBACK = "127.0.0.1";
-    private static final int PORTS_PER_NODE = 6;
-
-    /** Below the ephemeral ports, which a connection between the nodes could take before its listener binds it. */
-    private static final int FIRST_PORT = 26_000;
-
-    private static final int PORT_COUNT = 6_000;
     private static final long START_TIMEOUT_SECONDS = 120;
     private static final String DEFINITIONS = """
             {"policies": [{"vhost": "/", "name": "all", "pattern": "^training",
@@ -84,7 +75,7 @@ public final class Training {
             try (CloseStack cleanup = new CloseStack()) {
                 cleanup.add(() -> FileTree.delete(dir));
                 cleanup.add(NodeLog.suppressNonErrors());
-                List<NodeConfig> nodes = configure(dir, 2);
+                List<NodeConfig> nodes = configure(dir, 2, cleanup);
                 start(nodes, cleanup);
                 TrainingClients clients = newClients(nodes);
                 clients.runBatched(messages);
@@ -113,8 +104,9 @@ public final class Training {
 
     /** Runs the workload. The nodes are left running, because the process exits next. */
     private static void train(Path dir, boolean collectsProfiles) throws Exception {
-        List<NodeConfig> nodes = configure(dir, NODE_COUNT);
-        List<NodeServer> servers = start(nodes, new CloseStack());
+        CloseStack resources = new CloseStack();
+        List<NodeConfig> nodes = configure(dir, NODE_COUNT, resources);
+        List<NodeServer> servers = start(nodes, resources);
         TrainingClients clients = newClients(nodes);
         clients.runBatched(collectsProfiles ? PROFILED_MESSAGES : 1);
         clients.runSynchronous(collectsProfiles ? PROFILED_ROUNDS : NODE_COUNT);
@@ -137,17 +129,17 @@ public final class Training {
 
     private static TrainingClients newClients(List<NodeConfig> nodes) {
         return new TrainingClients(
-                LOOPBACK,
+                TrainingPorts.HOST,
                 nodes.stream().map(config -> config.amqp().port()).toList(),
                 nodes.get(0).bootstrap().password());
     }
 
-    private static List<NodeConfig> configure(Path dir, int count) throws Exception {
-        Iterator<Integer> ports = freePorts(count * PORTS_PER_NODE).iterator();
+    private static List<NodeConfig> configure(Path dir, int count, CloseStack resources) throws Exception {
+        Iterator<Integer> ports = reservePorts(resources).iterator();
         List<MemberAddress> members = Stream.of("a@localhost", "b@localhost", "c@localhost")
                 .limit(count)
                 .map(name -> new MemberAddress(
-                        new NodeName(name), LOOPBACK, ports.next(), ports.next(), ports.next(), ports.next()))
+                        new NodeName(name), TrainingPorts.HOST, ports.next(), ports.next(), ports.next(), ports.next()))
                 .toList();
         byte[] random = new byte[Long.BYTES * 2];
         new SecureRandomness().fill(random);
@@ -159,7 +151,7 @@ public final class Training {
                 "LEVERET_DEFAULT_PASS",
                 HexFormat.of().formatHex(random),
                 "LEVERET_BIND",
-                LOOPBACK,
+                TrainingPorts.HOST,
                 "LEVERET_DISK_FREE_LIMIT",
                 "1MB",
                 "LEVERET_LOAD_DEFINITIONS",
@@ -176,23 +168,9 @@ public final class Training {
         return nodes;
     }
 
-    private static List<Integer> freePorts(int count) {
+    private static List<Integer> reservePorts(CloseStack resources) throws IOException {
         byte[] random = new byte[Integer.BYTES];
         new SecureRandomness().fill(random);
-        int offset = Math.floorMod(ByteBuffer.wrap(random).getInt(), PORT_COUNT);
-        return IntStream.range(offset, offset + PORT_COUNT)
-                .map(position -> FIRST_PORT + position % PORT_COUNT)
-                .filter(Training::isFree)
-                .limit(count)
-                .boxed()
-                .toList();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK))) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
+        return TrainingPorts.reserve(ByteBuffer.wrap(random).getInt(), resources);
     }
 }
