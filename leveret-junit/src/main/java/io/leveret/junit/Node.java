@@ -19,9 +19,9 @@ final class Node {
     private static final int LOG_LINES = 30;
 
     final String name;
-    final int amqpPort = FreePorts.next();
-    final int mqttPort = FreePorts.next();
-    final int controlPort = FreePorts.next();
+    final int amqpPort;
+    final int mqttPort;
+    final int controlPort;
 
     /** The node's entry in {@code LEVERET_INITIAL_MEMBERS}. */
     final String memberEntry;
@@ -30,10 +30,13 @@ final class Node {
     private final Path logFile;
     private @Nullable Process process;
 
-    Node(int number, Path dir) {
+    Node(int number, Path dir, FreePorts ports) {
         name = "rabbit" + number + "@localhost";
-        memberEntry = name + "=" + HOST + ":" + FreePorts.next() + ":" + FreePorts.next() + ":" + FreePorts.next() + ":"
-                + controlPort;
+        amqpPort = ports.next();
+        mqttPort = ports.next();
+        controlPort = ports.next();
+        memberEntry =
+                name + "=" + HOST + ":" + ports.next() + ":" + ports.next() + ":" + ports.next() + ":" + controlPort;
         dataDir = dir.resolve(name);
         logFile = dir.resolve(name + ".log");
     }

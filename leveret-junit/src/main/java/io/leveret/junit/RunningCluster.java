@@ -22,11 +22,12 @@ final class RunningCluster {
     private final BundledPrograms programs = BundledPrograms.get();
     private final Path dir = programs.newDirectory();
     private final Map<String, String> settings = new HashMap<>();
+    private final FreePorts freePorts = new FreePorts();
     private final List<Node> nodes;
 
     RunningCluster(int size, Map<String, String> extraSettings) throws IOException {
         nodes = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> new Node(number, dir))
+                .mapToObj(number -> new Node(number, dir, freePorts))
                 .toList();
         settings.put("LEVERET_BIND", Node.HOST);
         settings.put("LEVERET_METRICS_PORT", "none");
@@ -106,6 +107,7 @@ final class RunningCluster {
     void destroy() {
         nodes.forEach(Node::kill);
         BundledPrograms.deleteTree(dir);
+        freePorts.close();
     }
 
     private static long deadline() {
