@@ -10,7 +10,8 @@ import io.leveret.node.broker.queue.Subscription;
 public interface LeaderSubscription extends Subscription {
     /**
      * Cancels the subscription and immediately requeues the deliveries numbered above {@code lastReceived}. The next
-     * subscription then gets them first and in order, even though they are still in flight.
+     * subscription then gets them first and in order, even though they are still in flight. If a competing consumer may
+     * already have later messages, they are flagged as redelivered. Their delivery count does not change.
      */
     void cancel(long lastReceived);
 

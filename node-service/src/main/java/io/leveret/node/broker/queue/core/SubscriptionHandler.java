@@ -66,6 +66,15 @@ final class SubscriptionHandler implements SubscriptionState.Owner {
     }
 
     @Override
+    public boolean hasCompetitor(SubscriptionState subscription) {
+        return consumers.subscriptions().stream()
+                .anyMatch(other -> other != subscription
+                        && other.isOpen()
+                        && other.isActive()
+                        && !other.options().isPassive());
+    }
+
+    @Override
     public void onCancelled(SubscriptionState subscription) {
         boolean wasLast = consumers.cancel(subscription);
         afterSettlement(subscription);

@@ -70,6 +70,9 @@ final class SubscriptionState implements LeaderSubscription {
         /** Requeues a delivery that never reached the client, without the redelivered flag. */
         void returnUndelivered(SubscriptionState subscription, long number);
 
+        /** Whether another consumer shares the queue's messages with this one. */
+        boolean hasCompetitor(SubscriptionState subscription);
+
         void onCancelled(SubscriptionState subscription);
 
         void requestSettlementReport(SubscriptionState subscription);
@@ -333,7 +336,13 @@ final class SubscriptionState implements LeaderSubscription {
 
     @Override
     public void cancel(long lastReceived) {
+        // Checked first, because the cancellation may activate a consumer that has received nothing yet.
+        boolean mayBeOvertaken = lastReceived < lastNumber && owner.hasCompetitor(this);
         cancel();
+        if (mayBeOvertaken) {
+            settle(lastReceived + 1, lastNumber, Settlement.RELEASE);
+            return;
+        }
         for (long number = lastReceived + 1; number <= lastNumber && unsettled.count() > 0; number++) {
             returnUndelivered(number);
         }

@@ -94,6 +94,15 @@ class QueueLeaderTest {
     }
 
     @Test
+    void cancelFlagsInFlightDeliveriesThatWereOvertaken() {
+        Client cancelled = queue.consume(0);
+        Client other = queue.consume(0);
+        queue.publish("a", "b", "c", "d");
+        queue.inside(() -> cancelled.subscription.cancel(1));
+        assertThat(other.got).containsExactly("1:b", "2:d", "3:c!");
+    }
+
+    @Test
     void aPausedConsumerGetsNothingAndOthersGetEverything() {
         Client one = queue.consume(0);
         Client two = queue.consume(0);
