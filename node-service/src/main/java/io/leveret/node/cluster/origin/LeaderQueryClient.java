@@ -165,7 +165,9 @@ final class LeaderQueryClient {
                 }
                 query.execute(leadership).whenComplete((result, failure) -> {
                     if (failure == null) {
-                        response.complete(result);
+                        // Must not overtake earlier deliveries, which leave at the end of the batch.
+                        SerialExecutor loop = replica.executor().loop();
+                        loop.run(() -> loop.atEndOfBatch(() -> response.complete(result)));
                     } else {
                         response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
                     }

@@ -116,14 +116,14 @@ public final class PeerRequests implements PeerService, PeerListener {
     public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
         byte kind = payload.get();
         long requestId = payload.getLong();
+        // Deferred to preserve order: earlier frames reach their executors only at the end of this batch.
         if (kind == REQUEST) {
-            // Deferred to preserve order: earlier frames reach their executors only at the end of this batch.
             link.executor().atEndOfBatch(() -> handleRequest(link, requestId, payload));
         } else if (kind == RESPONSE) {
-            executor.run(() -> complete(requestId, new PeerResponse.Success(payload)));
+            runAfterBatch(link, () -> complete(requestId, new PeerResponse.Success(payload)));
         } else {
             String reason = StandardCharsets.UTF_8.decode(payload).toString();
-            executor.run(() -> complete(requestId, new PeerResponse.Refused(reason)));
+            runAfterBatch(link, () -> complete(requestId, new PeerResponse.Refused(reason)));
         }
     }
 
@@ -149,11 +149,18 @@ public final class PeerRequests implements PeerService, PeerListener {
 
     @Override
     public void onLinkDown(PeerLink link) {
-        executor.run(() -> pending.entrySet().stream()
-                .filter(entry -> entry.getValue().link().equals(link))
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(requestId -> abandon(requestId, "the link to " + link.peer() + " was closed")));
+        // Must not overtake a response that arrived in this batch.
+        runAfterBatch(
+                link,
+                () -> pending.entrySet().stream()
+                        .filter(entry -> entry.getValue().link().equals(link))
+                        .map(Map.Entry::getKey)
+                        .toList()
+                        .forEach(requestId -> abandon(requestId, "the link to " + link.peer() + " was closed")));
+    }
+
+    private void runAfterBatch(PeerLink link, Runnable task) {
+        link.executor().atEndOfBatch(() -> executor.run(task));
     }
 
     private void abandon(long requestId, String reason) {
