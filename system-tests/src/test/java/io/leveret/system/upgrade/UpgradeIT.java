@@ -149,7 +149,7 @@ class UpgradeIT {
         long start = System.nanoTime();
         try (Workload load = new Workload(cluster, NODES, concat(BUSY, QUORUM), history)) {
             work();
-            cluster.stop(1);
+            stopUnderLoad(load, 1);
             startAs(PRESENT, 1);
             // A new mirror takes over from an old leader, and reads a journal that was not closed.
             cluster.kill(2);
@@ -162,9 +162,9 @@ class UpgradeIT {
             // The way back is open while an old node keeps the new flags off.
             cluster.kill(1);
             startAs(former, 1);
-            cluster.stop(1);
+            stopUnderLoad(load, 1);
             startAs(PRESENT, 1);
-            cluster.stop(3);
+            stopUnderLoad(load, 3);
             startAs(PRESENT, 3);
             await().untilAsserted(
                             () -> assertThat(flags(PRESENT, 2, "disabled")).isEmpty());
@@ -187,6 +187,14 @@ class UpgradeIT {
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());
+    }
+
+    private void stopUnderLoad(Workload load, int node) throws Exception {
+        if ("1.2.0".equals(formerVersion)) {
+            // This release requeues a closing consumer's in-flight deliveries without the redelivered flag.
+            load.exhaustPrefetch(node);
+        }
+        cluster.stop(node);
     }
 
     private void startAs(Path release, int node) throws Exception {

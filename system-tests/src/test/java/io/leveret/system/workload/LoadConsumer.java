@@ -1,5 +1,7 @@
 package io.leveret.system.workload;
 
+import static org.awaitility.Awaitility.await;
+
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
@@ -7,6 +9,8 @@ import com.rabbitmq.client.Envelope;
 import io.leveret.system.harness.BrokerCluster;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /** Consumes queues, and acks each message. */
 public class LoadConsumer extends LoadClient {
@@ -14,6 +18,8 @@ public class LoadConsumer extends LoadClient {
 
     private final List<String> queues;
     private final History history;
+    /** Counts down the deliveries until the prefetch is exhausted. Null while the consumer acks. */
+    private volatile @Nullable CountDownLatch remainingPrefetch;
 
     public LoadConsumer(BrokerCluster cluster, int node, List<String> queues, History history) {
         super(cluster, "consumer", node);
@@ -23,6 +29,7 @@ public class LoadConsumer extends LoadClient {
 
     @Override
     void begin(Channel channel, String name) throws IOException {
+        remainingPrefetch = null;
         channel.basicQos(PREFETCH);
         for (String queue : queues) {
             channel.basicConsume(queue, false, new DefaultConsumer(channel) {
@@ -30,6 +37,11 @@ public class LoadConsumer extends LoadClient {
                 public void handleDelivery(String tag, Envelope envelope, AMQP.BasicProperties properties, byte[] body)
                         throws IOException {
                     History.Delivery delivery = history.delivery(body, queue, name, isRepeated(envelope, properties));
+                    CountDownLatch remaining = remainingPrefetch;
+                    if (remaining != null) {
+                        remaining.countDown();
+                        return;
+                    }
                     channel.basicAck(envelope.getDeliveryTag(), false);
                     delivery.acked = System.nanoTime();
                 }
@@ -40,6 +52,16 @@ public class LoadConsumer extends LoadClient {
                 }
             });
         }
+    }
+
+    /** Stops acking until the next connection, and waits until no queue can send another delivery. */
+    void exhaustPrefetch() {
+        CountDownLatch remaining = new CountDownLatch(PREFETCH * queues.size());
+        // Set on each poll, because a connection that is just opening resets it.
+        await().until(() -> {
+            remainingPrefetch = remaining;
+            return remaining.getCount() == 0;
+        });
     }
 
     /** Whether the message is marked as one that may have come before. */

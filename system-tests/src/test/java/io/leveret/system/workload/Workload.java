@@ -2,12 +2,15 @@ package io.leveret.system.workload;
 
 import io.leveret.system.harness.BrokerCluster;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** A publisher and a consumer on each node. They write down all that they do, and connect again after an error. */
 public final class Workload implements AutoCloseable {
     private final List<LoadPublisher> publishers = new ArrayList<>();
+    private final Map<Integer, LoadConsumer> consumers = new HashMap<>();
     private final List<LoadClient> clients = new ArrayList<>();
 
     public Workload(BrokerCluster cluster, int nodes, List<String> queues, History history) {
@@ -20,7 +23,9 @@ public final class Workload implements AutoCloseable {
             LoadPublisher publisher = new LoadPublisher(cluster, node, "", queues, perTurn, history);
             publishers.add(publisher);
             clients.add(publisher);
-            clients.add(new LoadConsumer(cluster, node, queues, history));
+            LoadConsumer consumer = new LoadConsumer(cluster, node, queues, history);
+            consumers.put(node, consumer);
+            clients.add(consumer);
         }
         clients.forEach(LoadClient::start);
     }
@@ -31,6 +36,11 @@ public final class Workload implements AutoCloseable {
 
     public void resumePublishing() {
         publishers.forEach(each -> each.stopAfter(Long.MAX_VALUE));
+    }
+
+    /** Makes a node's consumer hold a full prefetch of unacked messages until it reconnects. */
+    public void exhaustPrefetch(int node) {
+        consumers.get(node).exhaustPrefetch();
     }
 
     /** Whether all publishes on open connections are confirmed or nacked. */
