@@ -79,7 +79,7 @@ public interface QueueHandle {
      * Returns whether consumers are waiting. Does not reset the queue's expiry. If this node is the leader, the
      * callback runs once on the queue's executor when the last consumer with a non-negative priority has left.
      */
-    CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
+    CompletionStage<QueueDemand> demand(@Nullable Runnable onConsumersGone);
 
     /** Removes the ready and retrying messages, and returns their number. */
     CompletionStage<Long> purge();

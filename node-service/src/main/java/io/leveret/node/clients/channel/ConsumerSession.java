@@ -47,7 +47,8 @@ final class ConsumerSession extends DeliverySession {
     /** Whether deliveries go back to the queue, because earlier ones did, and they would overtake those. */
     private boolean isReturning;
 
-    private boolean isPausedByHold;
+    /** Whether the consumer resumes as soon as it is neither held nor returning deliveries. */
+    private boolean isResumePending;
     /** Whether the consumer.created event has been published, and consumer.deleted has not. */
     private boolean isCreatedEventSent;
     /** Set when the queue has found this consumer unwritable, and is waiting for {@link Subscription#resume}. */
@@ -137,6 +138,7 @@ final class ConsumerSession extends DeliverySession {
             pause();
             host.pauseForPrefetch(this);
             subscription.returnUndelivered(number);
+            returnInFlight();
         } else {
             host.deliver(this, number, message, isRedelivered);
         }
@@ -177,8 +179,8 @@ final class ConsumerSession extends DeliverySession {
             BufferedDelivery delivery = buffered.remove();
             deliver(delivery.number, delivery.message, delivery.isRedelivered);
         }
-        if (isPausedByHold && !isReturning && !isClosed()) {
-            isPausedByHold = false;
+        if (isResumePending && !isReturning && !isClosed()) {
+            isResumePending = false;
             resume();
         }
         onWritable();
@@ -197,15 +199,21 @@ final class ConsumerSession extends DeliverySession {
                         <= MAX_HELD_BYTES) {
             return;
         }
-        isReturning = true;
-        isPausedByHold = true;
         pause();
+        isResumePending = true;
         returnBuffered(subscription);
-        // The response follows all deliveries that the queue has sent before the pause.
+        returnInFlight();
+    }
+
+    /** Gives back the deliveries that are still on their way to this paused consumer. */
+    private void returnInFlight() {
+        isReturning = true;
+        // The response follows all deliveries that the queue has sent before the pause. Unlike counts(), this
+        // query does not wait behind publishes under back-pressure.
         context.executor()
-                .atEndOfBatch(() -> queue.counts()
+                .atEndOfBatch(() -> queue.demand(null)
                         .whenCompleteAsync(
-                                (counts, error) -> {
+                                (demand, error) -> {
                                     isReturning = false;
                                     deliverBuffered();
                                 },
@@ -259,6 +267,7 @@ final class ConsumerSession extends DeliverySession {
 
     /** Pauses deliveries because the channel's prefetch limit is reached. */
     void pause() {
+        isResumePending = false;
         Subscription subscription = subscription();
         if (!isPaused && subscription != null && !isCancelled) {
             isPaused = true;
@@ -269,7 +278,9 @@ final class ConsumerSession extends DeliverySession {
     /** Resumes deliveries when the channel is below its prefetch limit again. */
     void resume() {
         Subscription subscription = subscription();
-        if (isPaused && subscription != null && !isCancelled) {
+        if (isReturning) {
+            isResumePending = true;
+        } else if (isPaused && subscription != null && !isCancelled) {
             isPaused = false;
             subscription.resume();
         }

@@ -167,7 +167,7 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand(Runnable onConsumersGone) {
+    public CompletionStage<QueueDemand> demand(@Nullable Runnable onConsumersGone) {
         return queries.send(route, new LeaderQuery.Demand(onConsumersGone), deadlineNanos);
     }
 
