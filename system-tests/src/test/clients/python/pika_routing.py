@@ -18,7 +18,7 @@ PERSISTENT = pika.BasicProperties(delivery_mode=2)
 queue_arguments = json.loads(sys.argv[1])
 nodes = [pika.ConnectionParameters(host, int(port)) for host, port in (each.split(":") for each in sys.argv[2:])]
 stopped = threading.Event()
-output = threading.Lock()
+output = threading.RLock()
 ids = itertools.count()
 
 
@@ -33,11 +33,13 @@ def publish(name, connection, channel):
     channel.confirm_delivery()
     for exchange in itertools.cycle(EXCHANGES):
         connection.sleep(0.25)
-        if not stopped.is_set():
+        with output:  # no "publish" event may follow "stopped"
+            if stopped.is_set():
+                continue
             body = "%s.%d" % (name, next(ids))
             report("publish", name, exchange, "audit.pika", body)
-            channel.basic_publish(exchange, "audit.pika", body, PERSISTENT)
-            report("ok", name)
+        channel.basic_publish(exchange, "audit.pika", body, PERSISTENT)
+        report("ok", name)
 
 
 def subscribe(name, _connection, channel):
@@ -72,6 +74,7 @@ for index in range(len(nodes)):
         threading.Thread(target=run, args=(function, "pika-%s%d" % (role, index + 1), index), daemon=True).start()
 sys.stdin.readline()
 stopped.set()
+report("stopped", "pika")
 sys.stdin.read()
 with output:
     os._exit(0)

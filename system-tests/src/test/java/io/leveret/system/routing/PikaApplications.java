@@ -1,5 +1,7 @@
 package io.leveret.system.routing;
 
+import static org.awaitility.Awaitility.await;
+
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.routing.RoutingHistory.Request;
 import java.io.IOException;
@@ -17,6 +19,8 @@ final class PikaApplications implements AutoCloseable {
     private final Process process;
     /** Each client has one request in flight. Owned by the reader thread. */
     private final Map<String, Request<?>> inFlight = new HashMap<>();
+
+    private volatile boolean isStopped;
 
     PikaApplications(BrokerCluster cluster, int nodes, QueueOptions options, RoutingHistory history)
             throws IOException {
@@ -45,13 +49,16 @@ final class PikaApplications implements AutoCloseable {
             }
             case "ok" -> inFlight.remove(fields[1]).acknowledge(Long.parseLong(fields[2]));
             case "delivery" -> history.onDelivery(fields[4], fields[3]);
+            case "stopped" -> isStopped = true;
             default -> System.out.println(line);
         }
     }
 
+    /** Returns once the history has every publish. Until then, it may have a delivery without its publish. */
     void stopPublishing() throws IOException {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
+        await("the pika publishers have stopped").until(() -> isStopped);
     }
 
     /** The script exits at the end of its input. */

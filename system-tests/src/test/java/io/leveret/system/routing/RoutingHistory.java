@@ -177,6 +177,9 @@ public final class RoutingHistory {
                 .values()
                 .forEach(group -> violations.add(describeLoss(group, origin)));
         violations.addAll(describe("lost dead letters of", lostDeadLetters.stream()));
+        violations.addAll(describe(
+                "never published, but delivered from",
+                deliveries.keySet().stream().filter(each -> !publishes.containsKey(each.id))));
         violations.addAll(describe("misrouted to", misrouted()));
         violations.addAll(describe(
                 "dead-lettered without a rejection by",
@@ -188,12 +191,12 @@ public final class RoutingHistory {
                 obligations.size() + required.size(), lost.size(), lostDeadLetters.size(), duplicated, violations);
     }
 
-    /** The delivered copies that nobody published, or whose queue never had a matching binding. */
+    /** The delivered copies whose queue never had a matching binding. */
     private Stream<Copy> misrouted() {
         Map<Route, List<Request<Binding>>> matching = new HashMap<>();
         return deliveries.keySet().stream()
-                .filter(copy -> !publishes.containsKey(copy.id)
-                        || matching.computeIfAbsent(publishes.get(copy.id).subject, this::bindsMatching).stream()
+                .filter(copy -> publishes.containsKey(copy.id)
+                        && matching.computeIfAbsent(publishes.get(copy.id).subject, this::bindsMatching).stream()
                                 .noneMatch(bind -> bind.subject.queue().equals(copy.queue)));
     }
 

@@ -111,6 +111,13 @@ class RoutingHistoryTest {
     }
 
     @Test
+    void deliveryRequiresPublish() {
+        history.onDelivery("m", "q");
+        assertThat(history.check(0).violations())
+                .containsExactly("never published, but delivered from q: 1, such as m");
+    }
+
+    @Test
     void aDeliveryNeedsABindingAndADeadLetterARejection() {
         publish("m", BINDING, 3, 4);
         history.onDelivery("m", "q");
