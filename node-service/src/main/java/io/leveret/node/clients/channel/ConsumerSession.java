@@ -8,6 +8,7 @@ import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.DeliveryCounts;
 import io.leveret.node.clients.SendBuffer;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The channel's side of one consumer. Used on the connection's event loop. Its states are:
@@ -23,6 +24,8 @@ import java.util.ArrayDeque;
 final class ConsumerSession extends DeliverySession {
     /** A hold may last, and its buffer is outside the message pool. */
     private static final int MAX_HELD_BYTES = 4 << 10;
+
+    private static final long BARRIER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Host host;
     private final ConnectionContext context;
@@ -212,12 +215,17 @@ final class ConsumerSession extends DeliverySession {
         // query does not wait behind publishes under back-pressure.
         context.executor()
                 .atEndOfBatch(() -> queue.demand(null)
-                        .whenCompleteAsync(
-                                (demand, error) -> {
-                                    isReturning = false;
-                                    deliverBuffered();
-                                },
-                                context.executor()));
+                        .whenCompleteAsync((demand, error) -> onBarrierCompleted(error == null), context.executor()));
+    }
+
+    private void onBarrierCompleted(boolean isSuccess) {
+        if (isSuccess || isCancelled || isClosed()) {
+            isReturning = false;
+            deliverBuffered();
+        } else {
+            // The leader may not have seen the pause yet, so more deliveries may follow.
+            context.executor().schedule(this::returnInFlight, BARRIER_RETRY_NANOS);
+        }
     }
 
     private void returnBuffered(Subscription subscription) {

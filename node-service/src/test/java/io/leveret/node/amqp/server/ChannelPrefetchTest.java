@@ -104,6 +104,24 @@ class ChannelPrefetchTest {
     }
 
     @Test
+    void consumerResumesOnlyAfterBarrierSucceeds() throws Exception {
+        declare("a", 1);
+        declare("b", 1);
+        channel.basicQos(1, true);
+        consume("a", false);
+        assertThat(next()).isEqualTo("a");
+        MemoryQueue queue = broker.queue("b");
+        queue.demandFailures.set(2);
+        consume("b", false);
+        await().until(() -> queue.givenBack.get() > 0);
+
+        channel.basicAck(1, false);
+
+        assertThat(next()).isEqualTo("b");
+        assertThat(queue.demandFailures).hasValue(0);
+    }
+
+    @Test
     void aPrefetchForConsumersReplacesIt() throws Exception {
         declare("a", 3);
         channel.basicQos(1, true);

@@ -57,6 +57,9 @@ public final class MemoryQueue implements QueueHandle {
     /** The number of deliveries that consumers returned unseen. */
     final AtomicInteger givenBack = new AtomicInteger();
 
+    /** The number of upcoming demand queries that fail, as if they had timed out. */
+    final AtomicInteger demandFailures = new AtomicInteger();
+
     public volatile Message lastMessage;
 
     private final List<Runnable> stuckAnswers = new ArrayList<>();
@@ -194,6 +197,9 @@ public final class MemoryQueue implements QueueHandle {
 
     @Override
     public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
+        if (demandFailures.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
+            return CompletableFuture.failedStage(new QueueUnavailableException("timed out"));
+        }
         return ask(() -> leader.demand(whenConsumersLeave));
     }
 
