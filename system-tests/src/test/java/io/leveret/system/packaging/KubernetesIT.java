@@ -109,13 +109,18 @@ class KubernetesIT {
     private void losePods(int... nodes) throws Exception {
         cluster.keepLogs();
         String pods = IntStream.of(nodes).mapToObj(PodCluster::pod).collect(Collectors.joining(" "));
+        String listIds = "kubectl get pod -o custom-columns=:metadata.uid --no-headers --ignore-not-found " + pods;
+        List<String> before = kubernetes.shell(listIds).lines().toList();
         kubernetes.shell("""
                 for pod in %1$s; do
                   kubectl exec $pod -- sh -c 'kill -KILL $(cat /var/lib/rabbitmq/mnesia/*.pid)' &
                   kills+=($!)
                 done
                 for each in "${kills[@]}"; do wait $each || [ $? = 137 ]; done
-                kubectl delete pod --now %1$s""".formatted(pods));
+                kubectl delete pod --now --wait=false %1$s""".formatted(pods));
+        // kubectl's own wait hangs if it mistakes a replacement for the deleted pod of the same name.
+        await("the old pods are deleted")
+                .untilAsserted(() -> assertThat(kubernetes.shell(listIds)).doesNotContain(before));
     }
 
     private void loseVolumes(int... nodes) throws Exception {
