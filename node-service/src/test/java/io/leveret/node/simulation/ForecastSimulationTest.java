@@ -66,6 +66,14 @@ class ForecastSimulationTest {
         }
     }
 
+    /** A deposed leader begins a cut, applies a stale placement that lists it as in sync, and is then promoted. */
+    @Test
+    void stalePlacementDoesNotHideDuplicates() {
+        Round round = new Round(1_470_032_182L);
+        round.run();
+        Scenario.INHERITED_DUPLICATE.assertOccurred(round.cluster.coverage());
+    }
+
     private static final class Round {
         private final SimulatedCluster cluster;
         private final SimulatedPolicies policies;

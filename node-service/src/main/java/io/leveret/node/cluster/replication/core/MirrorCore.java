@@ -69,6 +69,8 @@ public final class MirrorCore {
     private long durableControls;
     private MessageId compareFrom = ZERO_ID;
     private MessageId compareTo = ZERO_ID;
+    /** Whether the last cut has ranges left to compare, which may hold messages that the leader never had. */
+    private boolean isCutIncomplete;
 
     private MessageId ackedEnd = ZERO_ID;
     private MessageId ackedDurable = ZERO_ID;
@@ -134,7 +136,8 @@ public final class MirrorCore {
             isConnected = false;
             endSession();
         }
-        if (newPlacement.isInSync(localNode)) {
+        // Metadata may lag behind the leader, and still list this replica as in sync after a cut has begun.
+        if (newPlacement.isInSync(localNode) && !isCutIncomplete) {
             state.dedupe().discardPrevious();
         }
     }
@@ -265,6 +268,7 @@ public final class MirrorCore {
                 new ReplicaRecord.CutBegun(cut.end(), cut.epochEnds(), cut.dedupeTables(), cut.auxiliary());
         MessageId previousEnd = state.end();
         state.startCut(record, onReleased);
+        isCutIncomplete = true;
         state.setTransientDuplicates(cut.transientDuplicates().copy());
         state.writeToJournal(record, previousEnd, output);
         sessionStartRecords = state.appendedCount();
@@ -356,6 +360,7 @@ public final class MirrorCore {
         applyCut(compared.from(), compared.to(), compared.idsToDrop(), compared.known());
         countControlMessage();
         compareFrom = successor(compared.to());
+        isCutIncomplete = compareFrom.compareTo(compareTo) <= 0;
         reportNextRange();
     }
 
