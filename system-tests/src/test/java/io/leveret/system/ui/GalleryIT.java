@@ -3,6 +3,7 @@ package io.leveret.system.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ class GalleryIT {
     }
 
     private void takeOutages(Operator operator, Cluster cluster) throws Exception {
-        assertThat(cluster.leader(Shop.BUSIEST_QUEUE)).isEqualTo(3);
+        Leaders.ensureOn(cluster, Shop.BUSIEST_QUEUE, 3);
         cluster.kill(3);
         operator.reads("#health", "2 of 3");
         operator.opens("/queues/%2F/" + Shop.BUSIEST_QUEUE);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.leveret.system.harness.Balancer;
 import io.leveret.system.harness.Certificates;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.Requirement;
 import io.leveret.testing.MqttClient;
 import io.leveret.testing.MqttPacket;
@@ -143,8 +144,8 @@ class MqttClientsIT {
             queues.add("mqtt-subscription-" + application.name + "-persistentqos1");
         }
         for (String queue : queues) {
+            Leaders.ensureOn(cluster, queue, 1);
             cluster.awaitInSync(queue, 2);
-            assertThat(cluster.leader(queue)).as("leader of %s", queue).isEqualTo(1);
         }
 
         sendCommands(0, COMMAND_COUNT / 2);

@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Leaders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +186,7 @@ class OverviewFindingsIT {
 
     private void failOver() throws Exception {
         for (String queue : List.of("work", "batch", "alone")) {
-            assertThat(cluster.leader(queue)).isEqualTo(3);
+            Leaders.ensureOn(cluster, queue, 3);
         }
         cluster.kill(3);
         await().atMost(Duration.ofMinutes(2))
