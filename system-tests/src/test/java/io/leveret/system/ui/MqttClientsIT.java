@@ -147,6 +147,10 @@ class MqttClientsIT {
             Leaders.ensureOn(cluster, queue, 1);
             cluster.awaitInSync(queue, 2);
         }
+        // A leader that moved during the wait would escape the failover.
+        for (String queue : queues) {
+            Leaders.ensureOn(cluster, queue, 1);
+        }
 
         sendCommands(0, COMMAND_COUNT / 2);
         // The frozen node acknowledges nothing, so the libraries have to resend these readings.
