@@ -55,6 +55,7 @@ public final class ForceBoot {
      */
     public static void prepare(MetadataSettings settings, Set<NodeName> removedNodes) throws IOException {
         completePreparation(settings);
+        SnapshotConfiguration.completeInstall(settings.logDirectory());
         if (!FileTree.exists(StoredLog.configurationFile(settings.logDirectory()))) {
             throw new IOException(
                     "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");

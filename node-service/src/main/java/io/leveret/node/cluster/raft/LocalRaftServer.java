@@ -137,7 +137,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return params;
     }
 
-    private void onRequest(Object request) {
+    private Object onRequest(Object request) {
         if (request instanceof SetConfigurationRequestProto change && isOwnGroup(change.getRpcRequest())) {
             // The Raft leader contacts a joining node before the log contains its address.
             addressUpdater.update(ProtoUtils.toRaftPeers(change.getPeersList()));
@@ -149,8 +149,12 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
             if (division != null) {
                 FollowerCommitAdvancer.commit(
                         division, TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex()));
+                if (division.getStateMachine() instanceof MetadataStateMachine stateMachine) {
+                    return stateMachine.snapshotConfiguration().extract(division, snapshot);
+                }
             }
         }
+        return request;
     }
 
     private boolean isOwnGroup(RaftRpcRequestProto request) {

@@ -82,6 +82,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final SnapshotConfiguration snapshotConfiguration = new SnapshotConfiguration();
     private final Listener listener;
     private final FaultHandler faultHandler;
     private volatile ClusterImage image = ClusterImage.EMPTY;
@@ -91,6 +92,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     MetadataStateMachine(Listener listener, FaultHandler faultHandler) {
         this.listener = listener;
         this.faultHandler = faultHandler;
+    }
+
+    SnapshotConfiguration snapshotConfiguration() {
+        return snapshotConfiguration;
     }
 
     @Override
@@ -168,9 +173,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
+            snapshotConfiguration.stage();
             RaftFsyncs.fsyncReceivedSnapshot(Objects.requireNonNull(storageDir));
         } catch (IOException e) {
-            faultHandler.onFatalError("cannot fsync the metadata snapshot from the Raft leader", e);
+            faultHandler.onFatalError("cannot store the metadata snapshot from the Raft leader", e);
             throw new UncheckedIOException(e);
         }
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -181,6 +187,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
+        SnapshotConfiguration.completeInstall(
+                Objects.requireNonNull(storageDir).getRoot().toPath());
         File dir = storage.getSnapshotFile(0, 0).getParentFile();
         load(dir);
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {

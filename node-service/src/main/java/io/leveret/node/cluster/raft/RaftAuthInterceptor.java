@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.raft;
 
 import java.security.MessageDigest;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -24,10 +24,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * @param onResponse runs for each response from this node, which may acknowledge that an entry is on disk
  * @param beforePromise runs before a response that grants a vote or acknowledges a snapshot; an exception withholds the
  *     response
- * @param onRequest sees each request before Ratis does, and must check its group id
+ * @param onRequest sees each request first, must check its group id, and returns the request of that type for Ratis
  */
 record RaftAuthInterceptor(
-        RaftGroupId password, Runnable onResponse, Runnable beforePromise, Consumer<Object> onRequest)
+        RaftGroupId password, Runnable onResponse, Runnable beforePromise, UnaryOperator<Object> onRequest)
         implements ServerInterceptor {
     static final String REFUSAL_MESSAGE = "not a node of this cluster";
 
@@ -49,9 +49,10 @@ record RaftAuthInterceptor(
 
             @Override
             public void onMessage(Q message) {
-                onRequest.accept(message);
                 if (isAllowed(message)) {
-                    super.onMessage(message);
+                    @SuppressWarnings("unchecked") // onRequest preserves the type
+                    Q request = (Q) onRequest.apply(message);
+                    super.onMessage(request);
                 } else if (!isRefused) {
                     isRefused = true;
                     call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL_MESSAGE), new Metadata());

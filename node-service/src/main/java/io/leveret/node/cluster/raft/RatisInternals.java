@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -35,6 +36,8 @@ final class RatisInternals {
     private static final Method GET_LEADER_STATE = findMethod(IMPL + "RoleInfo", "getLeaderState");
     private static final Method GET_LOG_APPENDERS = findMethod(IMPL + "LeaderStateImpl", "getLogAppenders");
     private static final Method GET_UPDATER = findMethod(IMPL + "ServerState", "getStateMachineUpdater");
+    private static final Method UPDATE_CONFIGURATION =
+            findMethod(IMPL + "ServerState", "updateConfiguration", List.class);
     private static final Method WAKE_UPDATER = findMethod(IMPL + "StateMachineUpdater", "notifyUpdater");
     private static final Method UPDATE_NEXT_INDEX =
             findMethod(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
@@ -94,6 +97,14 @@ final class RatisInternals {
      */
     static void wakeApplyThread(RaftServer.Division division) {
         invoke(WAKE_UPDATER, invoke(GET_UPDATER, invoke(GET_STATE, division)));
+    }
+
+    /**
+     * Adopts a configuration entry in memory, and discards later ones. The public API changes the configuration only
+     * through the leader. Needed for as long as {@link SnapshotConfiguration} is.
+     */
+    static void setConfiguration(RaftServer.Division division, LogEntryProto entry) {
+        invoke(UPDATE_CONFIGURATION, invoke(GET_STATE, division), List.of(entry));
     }
 
     /**

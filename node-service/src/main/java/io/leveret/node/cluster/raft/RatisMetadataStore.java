@@ -119,6 +119,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         MetadataDirectory.rejectForeignLog(settings);
         MetadataCorruptionCheck.setAsideIfCorrupt(settings, identity.boot());
         MemberState state = settings.readState();
+        SnapshotConfiguration.completeInstall(settings.groupDirectory(state.generation()));
         this.raft = new LocalRaftServer(
                 settings,
                 state,
