@@ -119,7 +119,9 @@ class PeerTlsTest {
         send(a, toB, "second");
         send(b, toA, "back");
         LinkProbe.breakConnection(toB);
-        await().untilAsserted(() -> assertThat(b.frames).containsExactly(large, "second"));
+        // Polling the assertion would format the large frame into a failure message at every attempt.
+        await().until(() -> b.frames.size() >= 2);
+        assertThat(b.frames).containsExactly(large, "second");
         await().untilAsserted(() -> assertThat(a.frames).containsExactly("back"));
     }
 
