@@ -163,7 +163,7 @@ public final class ForceBoot {
     }
 
     private static LogEntryProto lastConfigEntry(Path groupDir) throws IOException {
-        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configurationFile(groupDir)))};
+        LogEntryProto[] last = {StoredLog.readConfiguration(groupDir)};
         // A configuration change takes effect once it is in the log, but the file contains only applied changes.
         StoredLog.forEach(groupDir, entry -> {
             if (entry.hasConfigurationEntry() && entry.getIndex() > last[0].getIndex()) {
@@ -175,6 +175,7 @@ public final class ForceBoot {
 
     /** Rewrites the Raft configuration on disk so that this node is the only voter. Ratis must not be running. */
     static void makeSoleVoter(MetadataSettings settings, Path groupDir) throws IOException {
+        SnapshotConfiguration.completeInstall(groupDir);
         LogEntryProto entry = lastConfigEntry(groupDir);
         RaftConfigurationProto config = entry.getConfigurationEntry();
         RaftPeerProto peer = LocalRaftServer.toRaftPeer(settings.localVoter()).getRaftPeerProto();

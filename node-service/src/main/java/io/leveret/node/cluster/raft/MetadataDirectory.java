@@ -43,7 +43,7 @@ public final class MetadataDirectory {
     }
 
     private static boolean isGroup(Path path) throws IOException {
-        return FileTree.isDirectory(path) && FileTree.isDirectory(path.resolve("current"));
+        return FileTree.isDirectory(path) && FileTree.isDirectory(StoredLog.segmentDirectory(path));
     }
 
     /** Throws if a Raft log or latest snapshot has an unsupported format version. Read-only; ignores corruption. */

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Unnecessary once Ratis ignores the configuration of a rejected request, and orders these writes. Thread-safe.
  */
 final class SnapshotConfiguration {
-    private static final String STAGED_FILE = "raft-meta.conf";
-
     private static final Comparator<Received> RECENCY = Comparator.comparingLong(Received::leaderTerm)
             .thenComparingLong(received -> received.entry().getIndex());
 
@@ -55,7 +53,9 @@ final class SnapshotConfiguration {
         // Ratis does not reveal which download is complete. The others are abandoned, and never published.
         for (Path download : StoredLog.list(downloads)) {
             if (FileTree.isDirectory(download)) {
-                Files.write(download.resolve(STAGED_FILE), latest.entry().toByteArray());
+                Files.write(
+                        StoredLog.stagedConfigurationFile(download),
+                        latest.entry().toByteArray());
             }
         }
         RatisInternals.setConfiguration(latest.division(), latest.entry());
@@ -66,11 +66,11 @@ final class SnapshotConfiguration {
      * while the group is closed. Idempotent.
      */
     static void completeInstall(Path groupDir) throws IOException {
-        Path snapshotDir = groupDir.resolve("sm");
-        Path staged = snapshotDir.resolve(STAGED_FILE);
+        Path snapshotDir = StoredLog.snapshotDirectory(groupDir);
+        Path staged = StoredLog.stagedConfigurationFile(snapshotDir);
         if (FileTree.exists(staged)) {
             Files.move(staged, StoredLog.configurationFile(groupDir), StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncDirectory(groupDir.resolve("current"));
+            AtomicFile.fsyncDirectory(StoredLog.segmentDirectory(groupDir));
             AtomicFile.fsyncDirectory(snapshotDir);
         }
     }

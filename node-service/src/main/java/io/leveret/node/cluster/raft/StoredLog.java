@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * and snapshot classes of the Ratis implementation, until Ratis offers an API to read a closed log.
  */
 final class StoredLog {
+    private static final String CONFIGURATION_FILE = "raft-meta.conf";
+
     private StoredLog() {}
 
     /** Returns the metadata image after the last log entry. */
@@ -67,7 +69,7 @@ final class StoredLog {
 
     /** Visits the entries, oldest first. If a file is corrupt, the exception names it. */
     static void forEach(Path groupDir, Consumer<LogEntryProto> visitor) throws IOException {
-        List<LogSegmentPath> segments = list(groupDir.resolve("current")).stream()
+        List<LogSegmentPath> segments = list(segmentDirectory(groupDir)).stream()
                 .map(LogSegmentPath::matchLogSegment)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
@@ -103,7 +105,7 @@ final class StoredLog {
 
     /** Returns the metadata in the oldest retained snapshot. It is empty if the snapshot is missing or corrupt. */
     static ClusterImage readOldestImage(Path groupDir) throws IOException {
-        Optional<Path> file = list(groupDir.resolve("sm")).stream()
+        Optional<Path> file = list(snapshotDirectory(groupDir)).stream()
                 .filter(path -> index(path) >= 0)
                 .min(Comparator.comparingLong(StoredLog::index));
         try {
@@ -114,7 +116,7 @@ final class StoredLog {
     }
 
     static @Nullable Path latestSnapshot(Path groupDir) throws IOException {
-        return list(groupDir.resolve("sm")).stream()
+        return list(snapshotDirectory(groupDir)).stream()
                 .filter(path -> index(path) >= 0)
                 .max(Comparator.comparingLong(StoredLog::index))
                 .orElse(null);
@@ -122,7 +124,27 @@ final class StoredLog {
 
     /** Returns the file in which Ratis stores the applied voter configuration. */
     static Path configurationFile(Path groupDir) {
-        return groupDir.resolve("current").resolve("raft-meta.conf");
+        return segmentDirectory(groupDir).resolve(CONFIGURATION_FILE);
+    }
+
+    /** Returns the file in which a received snapshot holds its voter configuration, until it is loaded. */
+    static Path stagedConfigurationFile(Path snapshotDir) {
+        return snapshotDir.resolve(CONFIGURATION_FILE);
+    }
+
+    /** Returns the voter configuration that the group will start with, before it reads its log. */
+    static LogEntryProto readConfiguration(Path groupDir) throws IOException {
+        Path staged = stagedConfigurationFile(snapshotDirectory(groupDir));
+        return LogEntryProto.parseFrom(
+                Files.readAllBytes(FileTree.exists(staged) ? staged : configurationFile(groupDir)));
+    }
+
+    static Path segmentDirectory(Path groupDir) {
+        return groupDir.resolve("current");
+    }
+
+    static Path snapshotDirectory(Path groupDir) {
+        return groupDir.resolve("sm");
     }
 
     static List<Path> list(Path dir) throws IOException {

@@ -124,6 +124,26 @@ class SnapshotConfigurationTest extends MetadataStores {
     }
 
     @Test
+    void renamedVoterSurvivesAnInterruptedInstallation() throws Exception {
+        crashBeforeTheSnapshotIsLoaded();
+        Path groupDir = settings(FOLLOWER).logDirectory();
+
+        ForceBoot.makeSoleVoter(settings(FOLLOWER), groupDir);
+
+        assertThat(ForceBoot.countVoters(groupDir)).isEqualTo(1);
+    }
+
+    @Test
+    void admissionCheckCountsTheVotersOfAnInterruptedInstallation() throws Exception {
+        crashBeforeTheSnapshotIsLoaded();
+        Path groupDir = settings(FOLLOWER).logDirectory();
+        // A node that joins with a snapshot has no earlier configuration.
+        Files.delete(StoredLog.configurationFile(groupDir));
+
+        assertThat(ForceBoot.countVoters(groupDir)).isEqualTo(voters.size());
+    }
+
+    @Test
     void deposedLeaderCannotRevertTheConfiguration() throws Exception {
         assertThat(sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX)).isEqualTo(InstallSnapshotResult.SUCCESS);
 
@@ -161,28 +181,35 @@ class SnapshotConfigurationTest extends MetadataStores {
                 StoredLog.configurationFile(settings(FOLLOWER).logDirectory())));
     }
 
+    /** Sends a snapshot in two requests, each with the configuration, and returns the result of the last. */
     private InstallSnapshotResult sendSnapshot(long leaderTerm, long snapshotIndex, long configurationIndex)
             throws Exception {
         byte[] snapshot = SnapshotCodec.encode(ClusterImage.EMPTY);
-        return send(InstallSnapshotRequestProto.newBuilder()
+        int half = snapshot.length / 2;
+        InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(ByteString.copyFromUtf8(LEADER))
                         .setReplyId(follower.getId().toByteString())
                         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
                                 follower.getGroup().getGroupId())))
                 .setLeaderTerm(leaderTerm)
-                .setLastRaftConfigurationLogEntryProto(configurationEntry(configurationIndex))
-                .setSnapshotChunk(SnapshotChunkProto.newBuilder()
-                        .setRequestId(UUID.randomUUID().toString())
-                        .setTermIndex(TermIndex.valueOf(TERM, snapshotIndex).toProto())
-                        .addFileChunks(FileChunkProto.newBuilder()
-                                .setFilename("sm/snapshot." + TERM + "_" + snapshotIndex)
-                                .setFileDigest(ByteString.copyFrom(
-                                        MessageDigest.getInstance("MD5").digest(snapshot)))
-                                .setData(ByteString.copyFrom(snapshot))
-                                .setDone(true))
-                        .setDone(true))
-                .build());
+                .setLastRaftConfigurationLogEntryProto(configurationEntry(configurationIndex));
+        SnapshotChunkProto.Builder chunk = SnapshotChunkProto.newBuilder()
+                .setRequestId(UUID.randomUUID().toString())
+                .setTermIndex(TermIndex.valueOf(TERM, snapshotIndex).toProto());
+        FileChunkProto.Builder file = FileChunkProto.newBuilder()
+                .setFilename("sm/snapshot." + TERM + "_" + snapshotIndex)
+                .setFileDigest(
+                        ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(snapshot)));
+        chunk.addFileChunks(file.setData(ByteString.copyFrom(snapshot, 0, half)));
+        InstallSnapshotRequestProto first = request.setSnapshotChunk(chunk).build();
+
+        file.setChunkIndex(1).setOffset(half).setData(ByteString.copyFrom(snapshot, half, snapshot.length - half));
+        chunk.setRequestIndex(1).setFileChunks(0, file.setDone(true)).setDone(true);
+        InstallSnapshotResult result = send(first);
+        return result == InstallSnapshotResult.SUCCESS
+                ? send(request.setSnapshotChunk(chunk).build())
+                : result;
     }
 
     private InstallSnapshotResult send(InstallSnapshotRequestProto request) throws Exception {
