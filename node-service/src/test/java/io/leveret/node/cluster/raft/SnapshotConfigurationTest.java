@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The test acts as the Raft leader of a follower whose log consists of uncommitted configuration entries. */
@@ -93,11 +95,13 @@ class SnapshotConfigurationTest extends MetadataStores {
         assertThat(storedConfiguration()).isEqualTo(configurationEntry(LAST_INDEX));
     }
 
-    @Test
-    void installedSnapshotReplacesTheConfigurationOfEntriesBeingApplied() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void installedSnapshotReplacesTheConfigurationOfEntriesBeingApplied(int chunks) throws Exception {
         FollowerCommitAdvancer.commit(follower, TermIndex.valueOf(TERM, LAST_INDEX));
 
-        assertThat(sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX)).isEqualTo(InstallSnapshotResult.SUCCESS);
+        assertThat(sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX, chunks))
+                .isEqualTo(InstallSnapshotResult.SUCCESS);
 
         assertThat(follower.getRaftConf().getLogEntryIndex()).isEqualTo(CONFIGURATION_INDEX);
         await().until(() -> follower.getInfo().getLastAppliedIndex() == SNAPSHOT_INDEX);
@@ -124,7 +128,7 @@ class SnapshotConfigurationTest extends MetadataStores {
     }
 
     @Test
-    void renamedVoterSurvivesAnInterruptedInstallation() throws Exception {
+    void makeSoleVoterSupersedesAStagedConfiguration() throws Exception {
         crashBeforeTheSnapshotIsLoaded();
         Path groupDir = settings(FOLLOWER).logDirectory();
 
@@ -134,7 +138,7 @@ class SnapshotConfigurationTest extends MetadataStores {
     }
 
     @Test
-    void admissionCheckCountsTheVotersOfAnInterruptedInstallation() throws Exception {
+    void countVotersReadsAStagedConfiguration() throws Exception {
         crashBeforeTheSnapshotIsLoaded();
         Path groupDir = settings(FOLLOWER).logDirectory();
         // A node that joins with a snapshot has no earlier configuration.
@@ -181,11 +185,15 @@ class SnapshotConfigurationTest extends MetadataStores {
                 StoredLog.configurationFile(settings(FOLLOWER).logDirectory())));
     }
 
-    /** Sends a snapshot in two requests, each with the configuration, and returns the result of the last. */
     private InstallSnapshotResult sendSnapshot(long leaderTerm, long snapshotIndex, long configurationIndex)
             throws Exception {
+        return sendSnapshot(leaderTerm, snapshotIndex, configurationIndex, 1);
+    }
+
+    /** Sends one request per chunk, each with the configuration. Returns the first rejection, or SUCCESS. */
+    private InstallSnapshotResult sendSnapshot(long leaderTerm, long snapshotIndex, long configurationIndex, int chunks)
+            throws Exception {
         byte[] snapshot = SnapshotCodec.encode(ClusterImage.EMPTY);
-        int half = snapshot.length / 2;
         InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(ByteString.copyFromUtf8(LEADER))
@@ -201,15 +209,19 @@ class SnapshotConfigurationTest extends MetadataStores {
                 .setFilename("sm/snapshot." + TERM + "_" + snapshotIndex)
                 .setFileDigest(
                         ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(snapshot)));
-        chunk.addFileChunks(file.setData(ByteString.copyFrom(snapshot, 0, half)));
-        InstallSnapshotRequestProto first = request.setSnapshotChunk(chunk).build();
-
-        file.setChunkIndex(1).setOffset(half).setData(ByteString.copyFrom(snapshot, half, snapshot.length - half));
-        chunk.setRequestIndex(1).setFileChunks(0, file.setDone(true)).setDone(true);
-        InstallSnapshotResult result = send(first);
-        return result == InstallSnapshotResult.SUCCESS
-                ? send(request.setSnapshotChunk(chunk).build())
-                : result;
+        for (int index = 0; index < chunks; index++) {
+            int start = snapshot.length * index / chunks;
+            int end = snapshot.length * (index + 1) / chunks;
+            boolean last = index == chunks - 1;
+            file.setChunkIndex(index).setOffset(start).setDone(last);
+            file.setData(ByteString.copyFrom(snapshot, start, end - start));
+            chunk.setRequestIndex(index).clearFileChunks().addFileChunks(file).setDone(last);
+            InstallSnapshotResult result = send(request.setSnapshotChunk(chunk).build());
+            if (result != InstallSnapshotResult.SUCCESS) {
+                return result;
+            }
+        }
+        return InstallSnapshotResult.SUCCESS;
     }
 
     private InstallSnapshotResult send(InstallSnapshotRequestProto request) throws Exception {
