@@ -266,8 +266,9 @@ class QueueEndsTest {
             // A subscriber that comes before the leader tries again by a timer, and timers do not run in this test.
             await().until(() -> ReplicaProbe.leaders(cluster.node("a").replicas).size() == 1);
             HeldTimers noted = new HeldTimers(cluster.node("a").loop(1), false);
-            TestPublisher publisher = new TestPublisher(cluster.node("a").queue("q"), noted);
-            TestSubscriber subscriber = new TestSubscriber(cluster.node("a").queue("q"), noted).start(10);
+            QueueHandle queue = cluster.node("a").queue("q");
+            TestPublisher publisher = new TestPublisher(queue, noted);
+            TestSubscriber subscriber = new TestSubscriber(queue, noted).start(10);
             publisher.publish(1, "m", true);
             await().until(() -> publisher.confirmed.size() == 1);
             noted.held.clear();
@@ -277,6 +278,8 @@ class QueueEndsTest {
             move(cluster, "b");
             move(cluster, "a");
             delete(cluster);
+            // The replica is removed before the handle is marked deleted. A client that runs in between polls again.
+            await().until(queue::isDeleted);
             stall.countDown();
 
             await().untilAsserted(() -> assertThat(subscriber.cancels).containsExactly(CancelReason.QUEUE_DELETED));
