@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leveret</groupId>
     <artifactId>leveret</artifactId>
-    <version>1.3.0</version>
+    <version>1.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>node-service</artifactId>
   <properties>

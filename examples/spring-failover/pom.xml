@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.leveret</groupId>
       <artifactId>leveret-junit</artifactId>
-      <version>1.3.0</version>
+      <version>1.4.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

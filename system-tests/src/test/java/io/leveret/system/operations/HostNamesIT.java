@@ -90,7 +90,7 @@ class HostNamesIT {
     @Test
     void releasedDataUnderFallbackNameOpensOnceDnsWorks() throws Exception {
         first.setResolvable();
-        first.start(Release.last().build());
+        first.start(Release.of("1.2.0").build());
         publish(first);
         first.close();
 
@@ -171,7 +171,7 @@ class HostNamesIT {
     void runningNodeFollowsAddressInMixedCluster() throws Exception {
         for (NamedHost host : hosts) {
             host.setResolvable(first, second, third);
-            host.start(host == second ? BrokerCluster.HOME : Release.last().build());
+            host.start(host == second ? BrokerCluster.HOME : Release.of("1.2.0").build());
         }
         formCluster();
         publish(second);

@@ -236,7 +236,7 @@ class HelmChartTest {
                 "kubernetes.io/hostname");
         expect(release.spec("StatefulSet"), "/volumeClaimTemplates/0/spec/storageClassName", "fast");
         expect(release.spec("PodDisruptionBudget"), "/minAvailable", "2");
-        expect(release.pod(), "/containers/0/image", "leveret:1.3.0");
+        expect(release.pod(), "/containers/0/image", "leveret:1.4.0");
         assertThat(release.notes())
                 .contains("bitnami/rabbitmq is never pulled", "clustering.forceBoot: ", "clustering.rebalance: ");
     }

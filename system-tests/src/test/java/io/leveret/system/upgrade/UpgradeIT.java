@@ -41,7 +41,9 @@ class UpgradeIT {
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
 
-    private static final List<String> FLAGS_AFTER_1_2 = List.of(
+    private static final List<String> FLAGS_AFTER_1_3 = List.of();
+    private static final List<String> FLAGS_AFTER_1_2 = concat(
+            FLAGS_AFTER_1_3,
             "atomic_deletion",
             "binary_routing_keys",
             "chunked_frames",
@@ -113,6 +115,12 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
+        goForthAndBackUnderLoad(FLAGS_AFTER_1_3);
+    }
+
+    @Test
+    void fromFormatFive() throws Exception {
+        start(Release.of("1.2.0"));
         goForthAndBackUnderLoad(FLAGS_AFTER_1_2);
     }
 
