@@ -28,7 +28,7 @@ class ActiveLeaderTest {
                         Stream.of(new ReplicaSet.Replica(1, 1, true, 1, true, false)), Stream.of(others))
                 .toList();
         queue.lead(
-                new ReplicaSet(1, EPOCH, 1, 1, true, EPOCH, replicas, Map.of(1, 1L, 2, 1L)),
+                new ReplicaSet(1, EPOCH, 1, 1, true, EPOCH, replicas, Map.of(1, 1L, 2, 1L), ReplicaSet.Departed.NONE),
                 new QueueDefinition(QueueName.of("v", "q"), true, false, false, Map.of()),
                 mode,
                 () -> true);

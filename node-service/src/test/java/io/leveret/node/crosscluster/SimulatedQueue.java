@@ -248,6 +248,11 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
+    public void proposeRelease(long leading, long version, boolean isConfirming) {
+        throw unused();
+    }
+
+    @Override
     public void proposeMove(int node, long leading, long version) {
         throw unused();
     }

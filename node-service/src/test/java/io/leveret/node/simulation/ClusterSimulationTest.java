@@ -30,32 +30,33 @@ class ClusterSimulationTest {
     void invariantsHold(Run run) {
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
-            all.add(simulate(run, seed));
+            all.add(simulate(run, seed, seed % 8 != 0));
         }
         System.out.println(run + ", " + SEEDS.all().size() + " seeds: " + all);
     }
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            ACCEPTED_TWICE_DURING_MOVE,    NO_EVICTIONS,    1014179
-            DUPLICATE_IS_LAST_COPY,        CHANGING,        3501711531
-            INHERITED_DUPLICATE,           RETRIES,         16352
-            UNLISTED_DUPLICATE,            DEDUP_ACCIDENTS, 3083
-            DROPPED_PUBLISH_RETURNS,       DEDUP_ACCIDENTS, 39
-            ABANDONED_COPY_DELIVERED,      DEDUP_ACCIDENTS, 7027996
-            UNCONFIRMED_PUBLISH_OVERTAKES, DEDUP_ACCIDENTS, 11003079
-            UNCOMMITTED_DROP_OF_LAST_COPY, RETRIES,         13572
-            ACCEPTED_AFTER_DROP,           RETRIES,         17778
-            DELETED_REPLICA_SET_BACK,      DEDUP_ACCIDENTS, 20008043
-            SET_BACK_BEFORE_RESEND,        DEDUP_ACCIDENTS, 61820
-            ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326
-            DELIVERED_WITHOUT_ACCEPT_TIME, RETRIES,         91932
+            ACCEPTED_TWICE_DURING_MOVE,    NO_EVICTIONS,    1014179,    false
+            DUPLICATE_IS_LAST_COPY,        CHANGING,        3501711531, false
+            INHERITED_DUPLICATE,           RETRIES,         16352,      false
+            UNLISTED_DUPLICATE,            DEDUP_ACCIDENTS, 3083,       false
+            DROPPED_PUBLISH_RETURNS,       DEDUP_ACCIDENTS, 39,         false
+            ABANDONED_COPY_DELIVERED,      DEDUP_ACCIDENTS, 7027996,    false
+            UNCONFIRMED_PUBLISH_OVERTAKES, DEDUP_ACCIDENTS, 11003079,   false
+            UNCOMMITTED_DROP_OF_LAST_COPY, RETRIES,         13572,      false
+            ACCEPTED_AFTER_DROP,           RETRIES,         17778,      false
+            DELETED_REPLICA_SET_BACK,      DEDUP_ACCIDENTS, 20008043,   false
+            SET_BACK_BEFORE_RESEND,        DEDUP_ACCIDENTS, 61820,      false
+            ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326,       false
+            DELIVERED_WITHOUT_ACCEPT_TIME, RETRIES,         91932,      false
             """)
-    void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed) {
-        scenario.assertOccurred(simulate(run, seed));
+    void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed, boolean hasHolderRelease) {
+        scenario.assertOccurred(simulate(run, seed, hasHolderRelease));
     }
 
-    private static Coverage simulate(Run run, long seed) {
+    /** @param hasHolderRelease whether the feature flag is on, as it is except during a rolling upgrade */
+    private static Coverage simulate(Run run, long seed, boolean hasHolderRelease) {
         Role role = switch (run) {
             case NO_EVICTIONS, PLAIN, DEDUP, RETRIES, SYNC_WINDOW -> Role.NONE;
             case CHANGING -> Role.CHANGING;
@@ -63,6 +64,9 @@ class ClusterSimulationTest {
         };
         return SEEDS.run(seed, each -> {
             SimulatedCluster cluster = new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role);
+            if (hasHolderRelease) {
+                cluster.withHolderRelease();
+            }
             if (run != Run.NO_EVICTIONS) {
                 cluster.withEvictions(each);
             }

@@ -21,7 +21,13 @@ class DeadLetterSimulationTest {
         long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
-            all.add(run(seed, SEEDS.isTraced()));
+            all.add(SEEDS.run(seed, each -> {
+                SimulatedDeadLetters queues =
+                        new SimulatedDeadLetters(each, new Seams(List.of()), false, SEEDS.isTraced());
+                queues.source.withHolderRelease();
+                queues.target.withHolderRelease();
+                return queues.run();
+            }));
         }
         System.out.println(rounds + " seeds: letters " + all.deadLetters + ", checked " + all.deadLettersChecked
                 + ", remembered at the end " + all.deadLettersKnown + ", " + all);
@@ -30,8 +36,8 @@ class DeadLetterSimulationTest {
         }
     }
 
-    private static Coverage run(long seed, boolean isTraced) {
-        return SEEDS.run(seed, each -> new SimulatedDeadLetters(each, new Seams(List.of()), false, isTraced).run());
+    private static Coverage run(long seed) {
+        return SEEDS.run(seed, each -> new SimulatedDeadLetters(each, new Seams(List.of()), false, false).run());
     }
 
     /**
@@ -49,12 +55,12 @@ class DeadLetterSimulationTest {
         boolean isRule = Seams.rules().contains(rule);
         Seams seams = new Seams(isRule ? List.of(rule) : List.of());
         if (isCaught(known, seams, !isRule)) {
-            run(known, false);
+            run(known);
             return;
         }
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             if (isCaught(seed, seams, !isRule)) {
-                run(seed, false);
+                run(seed);
                 System.out.println(rule + " is caught by seed " + seed + ", no longer by " + known);
                 return;
             }

@@ -45,7 +45,9 @@ class ForecastSimulationTest {
     @Test
     void noForecastIsMoreHopefulThanWhatHappens() {
         Map<String, Long> outcomes = SEEDS.all().stream()
-                .flatMap(seed -> SEEDS.run(seed, each -> new Round(each).run()).stream())
+                .flatMap(seed -> SEEDS
+                        .run(seed, each -> new Round(each).withHolderRelease().run())
+                        .stream())
                 .collect(Collectors.groupingBy(each -> each, TreeMap::new, Collectors.counting()));
         outcomes.forEach((outcome, count) -> System.out.println(count + "\t" + outcome));
         if (!SEEDS.isTraced()) {
@@ -85,6 +87,11 @@ class ForecastSimulationTest {
                     new SimulatedCluster(seed, new Seams(List.of()), SEEDS.isTraced(), SimulatedCluster.Role.FORECAST);
             policies = new SimulatedPolicies(cluster);
             zoneRandom = new Random(seed * 0x9E3779B97F4A7C15L + 47);
+        }
+
+        Round withHolderRelease() {
+            cluster.withHolderRelease();
+            return this;
         }
 
         List<String> run() {

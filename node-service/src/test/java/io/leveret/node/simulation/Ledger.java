@@ -42,6 +42,9 @@ final class Ledger {
     final ScenarioDetector scenarios = new ScenarioDetector();
 
     private final boolean isDurable;
+    /** The promotions that may lose what was confirmed on disk. In a quorum queue, an unclean one may not. */
+    private final Set<Promotion.Kind> losingConfirms;
+
     private final Map<Duplicate, MessageId> originals = new HashMap<>();
     private final Map<MessageId, Message> contents = new HashMap<>();
     private final Set<PublishId> confirmedDuplicates = new HashSet<>();
@@ -108,10 +111,12 @@ final class Ledger {
      */
     private final Predicate<PublishId> hasLossySource;
 
-    Ledger(boolean isDurable, boolean isInOrder, Predicate<PublishId> hasLossySource) {
+    Ledger(boolean isDurable, boolean isQuorum, boolean isInOrder, Predicate<PublishId> hasLossySource) {
         this.hasLossySource = hasLossySource;
         this.isInOrder = isInOrder;
         this.isDurable = isDurable;
+        this.losingConfirms =
+                isQuorum ? Set.of(Promotion.Kind.FORCED) : Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED);
     }
 
     /**
@@ -142,6 +147,15 @@ final class Ledger {
 
     int refusedCount() {
         return refused.size();
+    }
+
+    /** The publishes that some leader has accepted so far. */
+    Set<PublishId> accepted() {
+        return new HashSet<>(ids.keySet());
+    }
+
+    boolean isAnyConfirmedAndDelivered(Predicate<PublishId> isCandidate) {
+        return confirmed.keySet().stream().anyMatch(each -> isCandidate.test(each) && deliveries.containsKey(each));
     }
 
     void promoted(Promotion promotion) {
@@ -463,7 +477,7 @@ final class Ledger {
         List<Long> before = deliveries.computeIfAbsent(publishId, each -> new ArrayList<>());
         boolean wasDropped = dropped.containsKey(publishId);
         checkAck(epoch, publishId, ackOnDisk, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
-        checkAck(epoch, publishId, ackAnswered, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
+        checkAck(epoch, publishId, ackAnswered, wasDropped, losingConfirms);
         checkAck(
                 epoch,
                 publishId,
@@ -581,7 +595,7 @@ final class Ledger {
     void checkRecovered(int node, long epoch, ReplicaState state) {
         List<PublishId> wanted = confirmedWhenRecovered.getOrDefault(epoch, List.of());
         boolean isTold =
-                lossy.stream().allMatch(each -> each.kind() == Promotion.Kind.RECOVERED || each.epoch() > epoch);
+                lossy.stream().allMatch(each -> !losingConfirms.contains(each.kind()) || each.epoch() > epoch);
         if (!isTold || !purges.isEmpty()) {
             return;
         }
@@ -600,8 +614,18 @@ final class Ledger {
      * @param isAllKept whether persistent messages must outlive all replicas that had them at first
      */
     void checkEnd(ReplicaState leader, ReplicaSet placement, boolean isAllKept) {
+        checkKept(leader, placement, isAllKept, confirm -> true);
+    }
+
+    /** The same check for a leader that is said to lack nothing while nodes are away. It omits transient messages. */
+    void checkPersistent(ReplicaState leader, ReplicaSet placement) {
+        checkKept(leader, placement, false, Confirm::isPersistent);
+    }
+
+    private void checkKept(ReplicaState leader, ReplicaSet placement, boolean isAllKept, Predicate<Confirm> isChecked) {
         confirmed.forEach((message, confirm) -> {
-            if (isHeld(message, leader)
+            if (!isChecked.test(confirm)
+                    || isHeld(message, leader)
                     || acked.contains(message)
                     || corrupt.contains(message)
                     || droppedEarlier.contains(message)

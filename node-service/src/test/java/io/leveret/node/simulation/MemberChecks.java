@@ -121,6 +121,8 @@ final class MemberChecks {
             return join.steps().get(0).epoch();
         } else if (command instanceof ClusterCommand.Shrink shrink) {
             return shrink.steps().get(0).epoch();
+        } else if (command instanceof ClusterCommand.Release release) {
+            return release.steps().get(0).epoch();
         } else if (command instanceof ClusterCommand.Move move) {
             return move.steps().get(0).epoch();
         }

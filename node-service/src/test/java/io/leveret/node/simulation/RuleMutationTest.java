@@ -15,7 +15,8 @@ import org.junit.jupiter.api.TestFactory;
  * holds with all rules. This shows that the simulation would notice if the code lost the rule. The seed that is known
  * to fail is tried first.
  *
- * <p>Not all are here. {@code DeadLetterSimulationTest} does the same for dead letters. {@code ProtocolRuleTest} and
+ * <p>Not all are here. {@code DeadLetterSimulationTest} and {@code LivenessSimulationTest} do the same
+ * for dead letters and holders. {@code ProtocolRuleTest} and
  * {@code LeaderCoreTest} show directly what those rules do that have another barrier behind them, or need a schedule
  * that is too rare to wait for.
  */
@@ -71,6 +72,8 @@ class RuleMutationTest {
             new Mutant("KEYS_OF_UNKNOWN_ARE_DISCARDED", 82));
 
     private static final List<String> SHOWN_ELSEWHERE = List.of(
+            "COMMIT_NEEDS_RELEASE",
+            "CONFIRM_NEEDS_RELEASE",
             "EPOCHS_ARE_FENCED",
             "HELLO_IS_NUMBERED",
             "SESSION_ENDS_WITH_CONNECTION",

@@ -1,5 +1,6 @@
 package io.leveret.node.simulation;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
@@ -31,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of 2 to 4 nodes with one queue. One seed determines everything. It runs the production cores, codecs and
+ * A cluster of 2 to 5 nodes with one queue. One seed determines everything. It runs the production cores, codecs and
  * metadata rules over a simulated network, disk and clock. First come random faults. Then the faults stop, and the
  * cluster must reach a consistent state.
  */
@@ -80,12 +81,14 @@ final class SimulatedCluster {
     final DiskAccidents accidents = new DiskAccidents(this);
     final Faults faults = new Faults(this);
     final MemberChecks checks = new MemberChecks(this);
+    final AvailabilityModel availability = new AvailabilityModel(this);
     QueueSettings queueSettings;
     final Limits limits;
     final boolean isDurable;
     final double transientPart;
     final long publishDeadline;
-    private final boolean isUncleanAllowed;
+    final boolean isQuorum;
+    final boolean isUncleanAllowed;
     final boolean hasPolicyChanges;
     final boolean hasQueueChanges;
     final boolean hasCorruption;
@@ -102,6 +105,7 @@ final class SimulatedCluster {
     private final long seed;
     private final boolean isTraced;
     private final Map<Long, Ledger> ledgers = new HashMap<>();
+    private boolean hasHolderRelease;
     private boolean isAutomatic;
     private long syncWindowBytes;
     private boolean isResting;
@@ -120,6 +124,8 @@ final class SimulatedCluster {
         TARGET,
         /** Messages stay until the end, so that a forecast can be compared with them. */
         FORECAST,
+        /** A minority of the nodes is lost. The queue is durable, and may be a quorum queue. */
+        LIVENESS,
         /** One of an active and a passive cluster. */
         SITE;
 
@@ -169,7 +175,12 @@ final class SimulatedCluster {
         this.isTraced = isTraced;
         metadata = new SimulatedMetadata(random);
         int drawn = random.nextInt(6) == 0 ? 2 : random.nextInt(5) == 0 ? 4 : 3;
-        int count = role == Role.NONE || role == Role.FORECAST ? drawn : 3;
+        int count = switch (role) {
+            case NONE, FORECAST -> drawn;
+            case LIVENESS -> drawn == 2 ? 5 : drawn;
+            default -> 3;
+        };
+        isQuorum = role == Role.LIVENESS && random.nextInt(3) == 0;
         network = new SimulatedNetwork(role == Role.CHANGING ? MemberChanges.MAX_NODES_EVER : count);
         isUncleanAllowed = random.nextBoolean();
         Map<String, Object> length = random.nextInt(3) == 0
@@ -180,15 +191,15 @@ final class SimulatedCluster {
                 role.isDeadLettering() || role == Role.FORECAST || !seams.isWhole(),
                 role == Role.FORECAST ? Map.of() : length);
         queueSettings = role == Role.SOURCE ? SimulatedDeadLetters.sourceSettings(random) : limits.settings();
-        isDurable = random.nextInt(8) != 0 || role.isDeadLettering();
+        isDurable = random.nextInt(8) != 0 || role.isDeadLettering() || role == Role.LIVENESS;
         double part = List.of(0.0, 0.3, 0.7).get(random.nextInt(3));
-        transientPart = role.isDeadLettering() ? 0 : part;
+        transientPart = role.isDeadLettering() || isQuorum ? 0 : part;
         publishDeadline = STEP_NANOS * (random.nextInt(4) == 0 ? 150 : 100_000);
         hasPolicyChanges = random.nextInt(5) < 2;
         hasQueueChanges = random.nextInt(5) < 2 && !role.isDeadLettering();
         hasCorruption = random.nextInt(5) < 2 && role != Role.NEIGHBOUR && role != Role.ACCIDENTS;
         isSlowDisk = random.nextInt(2) == 0;
-        inSyncMin = random.nextInt(6) == 0 ? 2 : 1;
+        inSyncMin = isQuorum ? Majority.of(count) : random.nextInt(6) == 0 ? 2 : 1;
         random.nextInt(); // Unused. RuleMutationTest knows seeds that depend on the number of random draws.
         isAutomatic = random.nextInt(3) != 0;
         faultRate = List.of(.01, .025, .05).get(random.nextInt(3))
@@ -210,6 +221,12 @@ final class SimulatedCluster {
     SimulatedCluster withEvictions(long seed) {
         Random own = new Random(seed * 0x9E3779B97F4A7C15L + 7);
         evictions = own.nextInt(3) == 0 ? null : new SimulatedEvictions(this, own);
+        return this;
+    }
+
+    /** Enables the feature flag, which changes the schedule. Pinned seeds that predate it run without. */
+    SimulatedCluster withHolderRelease() {
+        hasHolderRelease = true;
         return this;
     }
 
@@ -240,7 +257,8 @@ final class SimulatedCluster {
     }
 
     LeaderSettings settings() {
-        return new LeaderSettings(inSyncMin, false, isAutomatic, 2, 1 << 20, syncWindowBytes, mirrorDeadline);
+        return new LeaderSettings(
+                inSyncMin, isQuorum, isAutomatic || isQuorum, 2, 1 << 20, syncWindowBytes, mirrorDeadline);
     }
 
     /** Sets a window that holds a few backfill batches, or all of them. Otherwise each batch exceeds it. */
@@ -249,9 +267,9 @@ final class SimulatedCluster {
         return this;
     }
 
-    /** The ha-min-in-sync of the policy. Only evictions and takeovers read it there. */
+    /** The ha-min-in-sync of the policy. Only evictions, takeovers and verdicts read it there. */
     int recordedInSyncMin() {
-        return evictions == null ? 1 : inSyncMin;
+        return evictions == null && role != Role.LIVENESS ? 1 : inSyncMin;
     }
 
     PlannedMove.Timeouts moveTimes() {
@@ -286,6 +304,7 @@ final class SimulatedCluster {
                 incarnation,
                 each -> new Ledger(
                         isDurable,
+                        isQuorum,
                         role != Role.SOURCE && !limits.hasPriorities,
                         deadLetter ->
                                 !deadLetters.source.ledger(deadLetter.boot()).isLossless()));
@@ -356,6 +375,9 @@ final class SimulatedCluster {
         if (role == Role.ACCIDENTS) {
             apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.DISK_RECOVERY.flag())));
         }
+        if (hasHolderRelease) {
+            apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.HOLDER_RELEASE.flag())));
+        }
         if (evictions != null) {
             evictions.announceZones();
         }
@@ -366,8 +388,11 @@ final class SimulatedCluster {
     }
 
     ClusterCommand declare() {
+        Map<String, Object> arguments = isQuorum
+                ? Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", (long) nodes.size())
+                : Map.of();
         return new ClusterCommand.Declare(
-                new DefinitionChange.DeclareQueue(new QueueDefinition(QUEUE, isDurable, false, false, Map.of()), null),
+                new DefinitionChange.DeclareQueue(new QueueDefinition(QUEUE, isDurable, false, false, arguments), null),
                 nodes.stream().map(each -> each.name).toList());
     }
 
@@ -385,6 +410,7 @@ final class SimulatedCluster {
                 deadLetters == null ? 0 : deadLetters.other(this).metadata.last());
         QueuePlacement placement = metadata.newest().placement(QUEUE);
         trace(() -> "META " + metadata.last() + " " + command + " → " + placement);
+        availability.onApplied(command, placement, promotions);
         for (Promotion each : promotions) {
             coverage.promotions.merge(each.kind(), 1, Integer::sum);
             ledger(each.incarnation()).promoted(each);
@@ -524,7 +550,7 @@ final class SimulatedCluster {
 
     // ---- the end, without faults
 
-    private void rest() {
+    void rest() {
         beginRest();
         for (int step = 0; step < REST_STEPS * length(); step++) {
             step();
@@ -572,11 +598,16 @@ final class SimulatedCluster {
                 + nodes.stream().map(each -> each.client().unanswered()).toList());
     }
 
-    /** Ends faults and publishes, and lets the running nodes settle. Dead nodes stay dead. */
-    void calm(int steps) {
+    /** Ends faults and publishes. Dead nodes stay dead. */
+    void endFaults() {
         isResting = true;
         network.unblockAll();
         nodes.forEach(each -> each.isCutOff = false);
+    }
+
+    /** Ends faults and publishes, and lets the running nodes settle. */
+    void calm(int steps) {
+        endFaults();
         for (int step = 0; step < steps; step++) {
             for (SimulatedNode each : nodes) {
                 if (!each.isAlive && metadata.newest().isLive(each.name)) {

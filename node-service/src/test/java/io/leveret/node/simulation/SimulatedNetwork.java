@@ -89,6 +89,12 @@ final class SimulatedNetwork {
         }
     }
 
+    void endSlowdown() {
+        for (Link each : links) {
+            each.speed = 1;
+        }
+    }
+
     void block(int from, int to) {
         link(from, to).isBlocked = true;
     }

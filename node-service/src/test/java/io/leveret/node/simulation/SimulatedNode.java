@@ -438,7 +438,7 @@ final class SimulatedNode {
                 List.of(new ClusterCommand.MergeDone.Step(incarnation, cluster.name(mirror), epoch, version))));
     }
 
-    private void propose(ClusterCommand command) {
+    void propose(ClusterCommand command) {
         if (!isCutOff) {
             cluster.metadata.propose(command);
         }

@@ -119,7 +119,9 @@ final class SimulatedPolicies {
                                 .count();
     }
 
-    private @Nullable ClusterCommand nextStep() {
+    /** Returns the command that the placement controller would propose, or null. */
+    @Nullable
+    ClusterCommand nextStep() {
         ClusterImage image = cluster.metadata.newest();
         QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
         PlacementStep step = queue == null ? null : PlacementPlanner.nextStep(new PlannedLoads(image), queue, policy());

@@ -19,6 +19,7 @@ import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.Handover;
@@ -97,6 +98,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     void place(ReplicaSet next) {
         placement = next;
+        if (next.leader() == node.number) {
+            node.cluster.availability.onSeenByLeader(next);
+        }
         if (leader != null && !leader.updatePlacement(next)) {
             resign();
         }
@@ -534,6 +538,12 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     public void proposeShrink(int mirrorNode, long epoch) {
         node.cluster.coverage.late++;
         node.proposeShrink(stream.incarnation(), mirrorNode, epoch);
+    }
+
+    @Override
+    public void proposeRelease(long epoch, long version, boolean isConfirming) {
+        node.propose(new ClusterCommand.Release(
+                List.of(new ClusterCommand.Release.Step(stream.incarnation(), epoch, version, isConfirming))));
     }
 
     @Override

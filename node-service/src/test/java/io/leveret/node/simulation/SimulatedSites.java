@@ -63,6 +63,11 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
         passive = new SimulatedCluster(seed + 1_000_000, new Seams(List.of()), isTraced, SimulatedCluster.Role.SITE);
     }
 
+    void withHolderRelease() {
+        active.withHolderRelease();
+        passive.withHolderRelease();
+    }
+
     void run() {
         active.build();
         passive.build();

@@ -21,7 +21,7 @@ class SitesSimulationTest {
         long onlyThere = 0;
         Map<Scenario, Long> scenarios = new TreeMap<>();
         for (long seed : SEEDS.all()) {
-            SimulatedSites sites = SEEDS.run(seed, SitesSimulationTest::run);
+            SimulatedSites sites = SEEDS.run(seed, each -> run(each, true));
             promises += sites.promisesChecked;
             onlyThere += sites.onlyThere;
             sites.coverage().scenarios.keySet().forEach(scenario -> scenarios.putIfAbsent(scenario, seed));
@@ -54,11 +54,14 @@ class SitesSimulationTest {
     @Test
     void aMirrorKeepsAMessageThatThePassiveLeaderReceivedAgain() {
         Scenario.RESTORED_BEFORE_DROP.assertOccurred(
-                SEEDS.run(RESTORED_BEFORE_DROP, SitesSimulationTest::run).coverage());
+                SEEDS.run(RESTORED_BEFORE_DROP, each -> run(each, false)).coverage());
     }
 
-    private static SimulatedSites run(long seed) {
+    private static SimulatedSites run(long seed, boolean hasHolderRelease) {
         SimulatedSites sites = new SimulatedSites(seed, SEEDS.isTraced());
+        if (hasHolderRelease) {
+            sites.withHolderRelease();
+        }
         sites.run();
         return sites;
     }

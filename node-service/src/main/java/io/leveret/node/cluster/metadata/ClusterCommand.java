@@ -106,6 +106,29 @@ public sealed interface ClusterCommand {
     }
 
     /**
+     * Records that a leader commits without the replicas that have left its in-sync set, so that they are no longer
+     * holders. Requires {@link Feature#HOLDER_RELEASE}.
+     */
+    record Release(List<Step> steps) implements ClusterCommand {
+        /**
+         * @param version the placement version that the leader has seen. Replicas that left later are not released.
+         * @param isConfirming whether the leader also confirms without them. Otherwise they become eligible replicas.
+         */
+        public record Step(long incarnation, long epoch, long version, boolean isConfirming) {
+            /** Whether the step would change the placement. */
+            public boolean appliesTo(QueuePlacement placement) {
+                return placement.epoch() == epoch
+                        && placement.replicas().stream().anyMatch(this::releases);
+            }
+
+            boolean releases(Replica replica) {
+                return replica.leftAt() <= version
+                        && (replica.isDepartedHolder() || (isConfirming && replica.isEligible()));
+            }
+        }
+    }
+
+    /**
      * Removes a lagging node's mirrors from the in-sync sets of the queues led by {@code leader}, where enough in-sync
      * replicas remain. Requires {@link Feature#EARLY_FAILOVER}.
      */

@@ -110,6 +110,10 @@ public final class ClusterEdit {
         return ((long) generation << GENERATION_SHIFT) + index;
     }
 
+    boolean isEnabled(Feature feature) {
+        return definitions.internal().featureFlags().contains(feature.flag());
+    }
+
     boolean isLive(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isLive();

@@ -365,6 +365,15 @@ public final class CommandCodec {
 
     private static void registerEvictionCommands() {
         register(
+                42,
+                ClusterCommand.Release.class,
+                (out, c) -> out.putList(c.steps(), (writer, s) -> {
+                    writeNumbers(writer, s.incarnation(), s.epoch(), s.version());
+                    writer.putFlag(s.isConfirming());
+                }),
+                in -> new ClusterCommand.Release(in.getList(reader -> new ClusterCommand.Release.Step(
+                        reader.getVarint(), reader.getVarint(), reader.getVarint(), reader.getFlag()))));
+        register(
                 40,
                 ClusterCommand.Evict.class,
                 (out, c) -> {

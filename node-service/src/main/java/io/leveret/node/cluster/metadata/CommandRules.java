@@ -27,6 +27,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Open;
 import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
 import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
+import io.leveret.node.cluster.metadata.ClusterCommand.Release;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
@@ -68,6 +69,7 @@ final class CommandRules {
             rule(Open.class, CommandRules::open),
             rule(Join.class, CommandRules::join),
             rule(Shrink.class, CommandRules::shrink),
+            rule(Release.class, CommandRules::release),
             rule(ClusterCommand.Evict.class, EvictionRules::evict),
             rule(ClusterCommand.TakeOver.class, EvictionRules::takeOver),
             rule(Move.class, CommandRules::move),
@@ -242,6 +244,15 @@ final class CommandRules {
                 (placement, step) -> placement.leaveInSyncSet(step.node()));
     }
 
+    private static Outcome release(ClusterEdit edit, Release command) {
+        return applySteps(
+                edit,
+                command.steps(),
+                Release.Step::incarnation,
+                (placement, step) -> step.appliesTo(placement),
+                PlacementEdit::release);
+    }
+
     private static Outcome move(ClusterEdit edit, Move command) {
         return applySteps(
                 edit,
@@ -351,7 +362,7 @@ final class CommandRules {
         QueuePlacement placement = edit.placement(command.incarnation());
         if (placement == null || placement.epoch() != command.epoch()) {
             return stale("no such queue or leadership any more");
-        } else if (command.ifEmpty() && !placement.abandoned().isEmpty()) {
+        } else if (command.ifEmpty() && !placement.awaitedForMerge().isEmpty()) {
             return stale("a replica may have messages that the leader lacks");
         }
         return define(edit, new Define(new DefinitionChange.DeleteQueue(placement.queue())));

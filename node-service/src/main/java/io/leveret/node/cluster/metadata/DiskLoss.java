@@ -48,7 +48,7 @@ public record DiskLoss(QueueName queue, NodeName node, boolean isCertain) {
     }
 
     private static boolean mayHaveUniqueMessages(Replica replica, QueuePlacement queue) {
-        return replica.isAbandoned()
+        return replica.mayHaveMissingMessages()
                 || queue.replicas().stream()
                         .filter(other -> other.isInSync() || other.isHolder())
                         .toList()

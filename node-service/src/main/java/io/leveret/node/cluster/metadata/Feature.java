@@ -109,7 +109,10 @@ public enum Feature {
     DECLARATION_BATCHES("Commit consecutive no-wait declarations together"),
 
     /** An older node closes the inter-node link when it receives an MQTT request, and does not compact queues. */
-    MQTT("Serve MQTT, with replicated wills and retained messages");
+    MQTT("Serve MQTT, with replicated wills and retained messages"),
+
+    /** An older node cannot apply {@link ClusterCommand.Release}, and ends a holder's status when its node restarts. */
+    HOLDER_RELEASE("Let a restarted replica lead unless its leader has committed without it");
 
     private final String description;
 

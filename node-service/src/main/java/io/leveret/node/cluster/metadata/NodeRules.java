@@ -149,7 +149,7 @@ final class NodeRules {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
         // Release 0.3.0 always forces an election here, and all nodes must apply the command in the same way.
-        boolean mayWait = new FeatureFlags(edit.image()).isEnabled(Feature.DISK_RECOVERY);
+        boolean mayWait = edit.isEnabled(Feature.DISK_RECOVERY);
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
@@ -291,7 +291,7 @@ final class NodeRules {
 
     private static void deleteLost(ClusterEdit edit, List<QueueName> queues) {
         List<ExchangeName> exchanges = new ArrayList<>();
-        if (!new FeatureFlags(edit.image()).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
+        if (!edit.isEnabled(Feature.TRANSIENT_EXCHANGES)) {
             edit.transientExchanges.forEach((name, declaredAt) -> {
                 if (!hasLiveProcessOlderThan(edit, declaredAt)) {
                     exchanges.add(name);

@@ -25,6 +25,9 @@ final class PlacementEdit {
     private final ClusterEdit cluster;
     private final QueuePlacement original;
     private final boolean isDurable;
+    /** Whether only a {@link ClusterCommand.Release} ends the status of a holder that has left the in-sync set. */
+    private final boolean retainsHolders;
+
     private final long version;
     private long epoch;
     private @Nullable NodeName leader;
@@ -33,11 +36,14 @@ final class PlacementEdit {
     private boolean isStopped;
     private final List<Replica> replicas;
     private boolean isLost;
+    /** Whether the only holder has lost records. */
+    private boolean isHolderCorrupt;
 
     PlacementEdit(ClusterEdit cluster, QueuePlacement original) {
         this.cluster = cluster;
         this.original = original;
         this.isDurable = cluster.isDurable(original.queue());
+        this.retainsHolders = isDurable && cluster.isEnabled(Feature.HOLDER_RELEASE);
         this.version = cluster.nextAbove(original.version());
         this.epoch = original.epoch();
         this.leader = original.leader();
@@ -78,7 +84,14 @@ final class PlacementEdit {
 
     void open() {
         isOpened = true;
-        replicas.replaceAll(replica -> replica.withHolder(replica.isInSync()));
+        if (!retainsHolders) {
+            replicas.replaceAll(replica -> replica.withHolder(replica.isInSync()));
+        }
+    }
+
+    void release(ClusterCommand.Release.Step step) {
+        UnaryOperator<Replica> release = step.isConfirming() ? Replica::released : Replica::demotedToEligible;
+        replicas.replaceAll(replica -> step.releases(replica) ? release.apply(replica) : replica);
     }
 
     void join(NodeName node) {
@@ -87,7 +100,7 @@ final class PlacementEdit {
 
     /** Removes a mirror from the in-sync set. */
     void leaveInSyncSet(NodeName node) {
-        boolean staysHolder = !isOpened;
+        boolean staysHolder = retainsHolders || !isOpened;
         update(node, replica -> replica.leavingInSyncSetAt(version).withHolder(staysHolder && replica.isHolder()));
     }
 
@@ -102,7 +115,7 @@ final class PlacementEdit {
     }
 
     void markMerged(NodeName node) {
-        update(node, replica -> replica.withAbandoned(false));
+        update(node, replica -> replica.withAbandoned(false, false));
     }
 
     void addReplica(NodeName node) {
@@ -111,15 +124,7 @@ final class PlacementEdit {
 
     /** Moves a replica to its node's new name. The node is down, so it cannot be the leader. */
     void rename(NodeName from, NodeName to) {
-        update(
-                from,
-                replica -> new Replica(
-                        to,
-                        replica.generation(),
-                        replica.leftAt(),
-                        replica.isInSync(),
-                        replica.isHolder(),
-                        replica.isAbandoned()));
+        update(from, replica -> replica.withNode(to));
     }
 
     void removeReplica(NodeName node) {
@@ -149,9 +154,10 @@ final class PlacementEdit {
         replicas.add(new Replica(node, generation, 0, false, false, true));
     }
 
-    /** Whether any replica, live or not, holds everything that was committed. */
+    /** Whether any replica, live or not, may lead without an operator's decision. */
     boolean hasCompleteReplica() {
-        return replicas.stream().anyMatch(replica -> replica.isInSync() || (isDurable && replica.isHolder()));
+        return replicas.stream()
+                .anyMatch(replica -> replica.isInSync() || (isDurable && replica.isHolder()) || replica.isEligible());
     }
 
     /**
@@ -161,10 +167,13 @@ final class PlacementEdit {
     void onReplicaCorrupt(NodeName node) {
         boolean hasOtherHolder = replicas.stream()
                 .anyMatch(replica -> replica.isHolder() && !replica.node().equals(node));
-        if (hasOtherHolder) {
-            update(
-                    node,
-                    replica -> (replica.isInSync() ? replica.leavingInSyncSetAt(version) : replica).withHolder(false));
+        if (hasOtherHolder || !replica(node).isHolder()) {
+            update(node, replica -> replica.withHolder(false));
+        } else {
+            isHolderCorrupt = true;
+        }
+        if (hasOtherHolder && replica(node).isInSync()) {
+            update(node, replica -> replica.leavingInSyncSetAt(version));
         }
     }
 
@@ -242,6 +251,9 @@ final class PlacementEdit {
         if (isDurable && promoteFirstLive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
             return;
         }
+        if (promoteEligible()) {
+            return;
+        }
         NodeName emptyNode = isDurable ? null : restartedNode;
         if (isUncleanAllowed() && promoteUnclean(emptyNode, Promotion.Kind.UNCLEAN)) {
             return;
@@ -262,9 +274,9 @@ final class PlacementEdit {
         return MirroringPolicy.promotesUnsynchronised(cluster.mirroringPolicy(original.queue()), isStopped);
     }
 
-    private boolean promoteFirstLive(Predicate<Replica> isEligible, Promotion.Kind kind) {
+    private boolean promoteFirstLive(Predicate<Replica> isCandidate, Promotion.Kind kind) {
         for (Replica replica : replicas) {
-            if (isEligible.test(replica) && cluster.isLive(replica.node())) {
+            if (isCandidate.test(replica) && cluster.isLive(replica.node())) {
                 promoteLossy(replica.node(), kind);
                 return true;
             }
@@ -272,22 +284,40 @@ final class PlacementEdit {
         return false;
     }
 
+    /**
+     * Promotes a replica of a quorum queue that has every confirmed message. It lacks what the former leader did without
+     * a majority, such as acks, so the promotion is unclean. The former holders still have every confirmed message, too.
+     */
+    private boolean promoteEligible() {
+        NodeName best = lastToLeave(Replica::isEligible);
+        if (best != null) {
+            promoteLossy(best, Promotion.Kind.UNCLEAN);
+            replicas.replaceAll(
+                    replica -> replica.node().equals(best) ? replica.withHolder(true) : replica.demotedToEligible());
+        }
+        return best != null;
+    }
+
     private boolean promoteUnclean(@Nullable NodeName emptyNode, Promotion.Kind kind) {
+        NodeName best = lastToLeave(replica -> !replica.node().equals(emptyNode));
+        if (best != null) {
+            promoteLossy(best, kind);
+            replicas.replaceAll(replica -> replica.withHolder(replica.node().equals(best)));
+        }
+        return best != null;
+    }
+
+    /** Returns the live candidate that left the in-sync set last, or null. */
+    private @Nullable NodeName lastToLeave(Predicate<Replica> isCandidate) {
         Replica best = null;
         for (Replica replica : replicas) {
-            boolean isCandidate =
-                    cluster.isLive(replica.node()) && !replica.node().equals(emptyNode);
-            if (isCandidate && (best == null || replica.leftAt() > best.leftAt())) {
+            if (isCandidate.test(replica)
+                    && cluster.isLive(replica.node())
+                    && (best == null || replica.leftAt() > best.leftAt())) {
                 best = replica;
             }
         }
-        if (best == null) {
-            return false;
-        }
-        promoteLossy(best.node(), kind);
-        NodeName newLeader = best.node();
-        replicas.replaceAll(replica -> replica.withHolder(replica.node().equals(newLeader)));
-        return true;
+        return best == null ? null : best.node();
     }
 
     /**
@@ -295,11 +325,25 @@ final class PlacementEdit {
      * as abandoned, and the new leader merges their messages once their nodes are live.
      */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
+        boolean hasAllStored =
+                retainsHolders && kind == Promotion.Kind.RECOVERED && !isHolderCorrupt && !mayPredateForceBoot();
         shrinkInSyncSetTo(node);
         update(node, replica -> replica.withInSync(true));
-        replicas.replaceAll(replica -> replica.withAbandoned(!replica.node().equals(node)));
+        replicas.replaceAll(replica -> replica.node().equals(node)
+                ? replica.withAbandoned(false, false)
+                : replica.withAbandoned(true, hasAllStored && !replica.mayHaveMissingMessages()));
         startEpoch(node, kind);
         lossyEpoch = epoch;
+    }
+
+    /**
+     * Whether the holders may come from metadata that force_boot has rolled back. Each queue has a lossy promotion after
+     * that, which settles them. The epochs of a replicated vhost do not tell, because they follow another cluster's.
+     */
+    private boolean mayPredateForceBoot() {
+        boolean isReplicated = cluster.definitions.internal().replications().containsKey(queue().vhost());
+        long settledAt = Math.max(original.incarnation(), isReplicated ? 0 : lossyEpoch);
+        return settledAt >>> ClusterEdit.GENERATION_SHIFT < cluster.generation;
     }
 
     private void shrinkInSyncSetTo(NodeName node) {

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,25 @@ public record QueuePlacement(
 
     public List<NodeName> abandoned() {
         return nodes(Replica::isAbandoned);
+    }
+
+    /** The abandoned replicas that may have stored messages which the leader lacks. */
+    public List<NodeName> awaitedForMerge() {
+        return nodes(Replica::mayHaveMissingMessages);
+    }
+
+    /** Returns a copy in which each replica is replaced by the function's result. */
+    public QueuePlacement withEachReplica(UnaryOperator<Replica> change) {
+        return new QueuePlacement(
+                queue,
+                incarnation,
+                epoch,
+                leader,
+                version,
+                isOpened,
+                lossyEpoch,
+                isStopped,
+                replicas.stream().map(change).toList());
     }
 
     private List<NodeName> nodes(Predicate<Replica> filter) {

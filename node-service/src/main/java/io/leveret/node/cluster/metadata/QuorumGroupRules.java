@@ -83,8 +83,8 @@ final class QuorumGroupRules {
                 .count();
         if (size == 0) {
             return "the last node cannot be removed";
-        } else if (!queue.abandoned().isEmpty()) {
-            return "messages from " + queue.abandoned() + " are not merged yet. Start those nodes, and try again";
+        } else if (!queue.awaitedForMerge().isEmpty()) {
+            return "messages from " + queue.awaitedForMerge() + " are not merged yet. Start those nodes, and try again";
         } else if (queue.isInSync(node) && othersInSync < Majority.of(size)) {
             return "too few other members are in sync. Check them with quorum_status, and try again";
         }

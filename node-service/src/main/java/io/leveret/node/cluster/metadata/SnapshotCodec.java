@@ -28,6 +28,12 @@ public final class SnapshotCodec {
     private static final int VERSION_WITHOUT_ADDRESSES = 3;
     private static final int V1_VERSION = 1;
 
+    // The values of a replica's two state bytes. Without Feature.HOLDER_RELEASE, both are plain flags.
+    private static final int HOLDER = 1;
+    private static final int ELIGIBLE = 2;
+    private static final int ABANDONED = 1;
+    private static final int REDUNDANT = 2;
+
     private SnapshotCodec() {}
 
     public static byte[] encode(ClusterImage image) {
@@ -196,8 +202,8 @@ public final class SnapshotCodec {
             out.putVarint(replica.generation());
             out.putVarint(replica.leftAt());
             out.putFlag(replica.isInSync());
-            out.putFlag(replica.isHolder());
-            out.putFlag(replica.isAbandoned());
+            out.putByte(replica.isEligible() ? ELIGIBLE : replica.isHolder() ? HOLDER : 0);
+            out.putByte(replica.isRedundant() ? REDUNDANT : replica.isAbandoned() ? ABANDONED : 0);
         }
     }
 
@@ -212,13 +218,7 @@ public final class SnapshotCodec {
         boolean isStopped = in.getFlag();
         List<Replica> replicas = new ArrayList<>();
         for (int remaining = in.getCount(); remaining > 0; remaining--) {
-            replicas.add(new Replica(
-                    new NodeName(in.getSharedText()),
-                    in.getVarint(),
-                    in.getVarint(),
-                    in.getFlag(),
-                    in.getFlag(),
-                    in.getFlag()));
+            replicas.add(readReplica(in));
         }
         return new QueuePlacement(
                 queue,
@@ -230,6 +230,27 @@ public final class SnapshotCodec {
                 lossyEpoch,
                 isStopped,
                 List.copyOf(replicas));
+    }
+
+    private static Replica readReplica(RecordReader in) {
+        NodeName node = new NodeName(in.getSharedText());
+        long generation = in.getVarint();
+        long leftAt = in.getVarint();
+        boolean isInSync = in.getFlag();
+        int holding = in.getByte();
+        int abandonment = in.getByte();
+        if (holding > ELIGIBLE || abandonment > REDUNDANT) {
+            throw CodecException.unknown("a replica with state", Math.max(holding, abandonment));
+        }
+        return new Replica(
+                node,
+                generation,
+                leftAt,
+                isInSync,
+                holding == HOLDER,
+                holding == ELIGIBLE,
+                abandonment != 0,
+                abandonment == REDUNDANT);
     }
 
     private static void write(RecordWriter out, NodeName node, ClientResults client) {

@@ -7,7 +7,6 @@ import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.cluster.metadata.ClusterCommand.Define;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -47,25 +46,13 @@ final class V1MetadataRules {
     }
 
     private static QueuePlacement withNewGenerations(QueuePlacement queue) {
-        List<Replica> replicas = queue.replicas().stream()
-                .map(replica -> new Replica(
-                        replica.node(),
-                        queue.incarnation(),
-                        replica.leftAt(),
-                        replica.isInSync(),
-                        replica.isHolder(),
-                        replica.isAbandoned()))
-                .toList();
-        return new QueuePlacement(
-                queue.queue(),
+        return queue.withEachReplica(replica -> new Replica(
+                replica.node(),
                 queue.incarnation(),
-                queue.epoch(),
-                queue.leader(),
-                queue.version(),
-                queue.isOpened(),
-                queue.lossyEpoch(),
-                queue.isStopped(),
-                replicas);
+                replica.leftAt(),
+                replica.isInSync(),
+                replica.isHolder(),
+                replica.isAbandoned()));
     }
 
     /** Converts a join's replica generations. Outdated steps are still rejected, by their placement version. */

@@ -1,7 +1,10 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.Majority;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
@@ -14,12 +17,18 @@ import java.util.Map;
 final class ReplicaSetFactory {
     private final ClusterImage image;
     private final Map<Integer, Long> boots;
+    private final boolean isReleaseEnabled;
+    private final boolean isMajorityLive;
 
     ReplicaSetFactory(ClusterImage image) {
         this.image = image;
         Map<Integer, Long> bootsByNode = new HashMap<>();
         image.nodes().values().forEach(node -> bootsByNode.put(node.number(), node.boot()));
         this.boots = Map.copyOf(bootsByNode);
+        this.isReleaseEnabled = new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE);
+        this.isMajorityLive =
+                image.nodes().values().stream().filter(ClusterNode::isLive).count()
+                        >= Majority.of(image.nodes().size());
     }
 
     ReplicaSet create(QueuePlacement placement) {
@@ -45,6 +54,25 @@ final class ReplicaSetFactory {
                 placement.isOpened(),
                 placement.lossyEpoch(),
                 replicas,
-                boots);
+                boots,
+                isReleaseEnabled ? departed(placement) : ReplicaSet.Departed.NONE);
+    }
+
+    private ReplicaSet.Departed departed(QueuePlacement placement) {
+        List<Integer> holders = new ArrayList<>();
+        boolean hasEligible = false;
+        boolean hasLeft = false;
+        for (Replica replica : placement.replicas()) {
+            ClusterNode node = image.node(replica.node());
+            hasEligible |= replica.isEligible();
+            if (node != null && replica.isDepartedHolder()) {
+                holders.add(node.number());
+                // An abandoned replica did not leave this leader, which may be the lone survivor of a force_boot.
+                hasLeft |= !replica.isAbandoned();
+            }
+        }
+        return holders.isEmpty() && !hasEligible
+                ? ReplicaSet.Departed.NONE
+                : new ReplicaSet.Departed(List.copyOf(holders), hasEligible, hasLeft && !isMajorityLive);
     }
 }

@@ -44,7 +44,7 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
                 atRisk.add(new AtRiskQueue(
                         placement.queue(),
                         safety.conditionOf(placement).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
-            } else if (replica.isAbandoned()
+            } else if (replica.mayHaveMissingMessages()
                     || placement.replicas().stream().noneMatch(other -> !other.equals(replica) && other.isHolder())) {
                 atRisk.add(new AtRiskQueue(placement.queue(), Kind.NOT_IN_SYNC));
             } else if (forcedPromotions.contains(placement.queue())) {

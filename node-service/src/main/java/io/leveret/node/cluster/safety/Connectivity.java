@@ -86,25 +86,9 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
             return queue;
         }
         List<NodeName> unreachable = partitionedFrom(leader);
-        return new QueuePlacement(
-                queue.queue(),
-                queue.incarnation(),
-                queue.epoch(),
-                leader,
-                queue.version(),
-                queue.isOpened(),
-                queue.lossyEpoch(),
-                queue.isStopped(),
-                queue.replicas().stream()
-                        .map(replica -> replica.isInSync() && unreachable.contains(replica.node())
-                                ? new Replica(
-                                        replica.node(),
-                                        replica.generation(),
-                                        queue.version(),
-                                        false,
-                                        false,
-                                        replica.isAbandoned())
-                                : replica)
-                        .toList());
+        return queue.withEachReplica(replica -> replica.isInSync() && unreachable.contains(replica.node())
+                ? new Replica(
+                        replica.node(), replica.generation(), queue.version(), false, false, replica.isAbandoned())
+                : replica);
     }
 }

@@ -6,6 +6,7 @@ import io.leveret.model.control.WhatIf.Effect;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.NodeLossSimulator;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class DepartureForecast {
 
     private boolean dependsOnNodes(QueuePlacement queue) {
         QueuePlacement after = placementAfter(queue);
-        return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
+        return after == null || after.leader() == null || nodes.stream().anyMatch(after.awaitedForMerge()::contains);
     }
 
     /** Returns the queues that would have too few in-sync replicas for a publish after the departure. */
@@ -146,9 +147,13 @@ public final class DepartureForecast {
         return safetyBefore.image().placements().values().stream();
     }
 
-    /** Returns the queue's placement after the departure, treating unreachable mirrors as out of sync, or null. */
+    /**
+     * Returns the queue's placement after the departure, or null. Unreachable mirrors count as out of sync, and mirrors
+     * that are out of sync as released, which their leader may do at any moment.
+     */
     private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
-        QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(queue));
+        QueuePlacement released = queue.leader() == null ? queue : queue.withEachReplica(Replica::released);
+        QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(released));
         return after == null ? null : remaining.withoutUnreachableMirrors(after);
     }
 

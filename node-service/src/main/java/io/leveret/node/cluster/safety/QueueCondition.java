@@ -23,7 +23,9 @@ public record QueueCondition(
     }
 
     static List<NodeName> nodesWithMissingMessages(ClusterImage image, QueuePlacement queue) {
-        return queue.abandoned().stream().filter(node -> !image.isLive(node)).toList();
+        return queue.awaitedForMerge().stream()
+                .filter(node -> !image.isLive(node))
+                .toList();
     }
 
     ClusterImage image() {

@@ -68,7 +68,14 @@ public final class QueueGroups {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
             for (Replica replica : placement.replicas()) {
                 replicas.add(new Replica(
-                        replica.node(), 0, 0, replica.isInSync(), replica.isHolder(), replica.isAbandoned()));
+                        replica.node(),
+                        0,
+                        0,
+                        replica.isInSync(),
+                        replica.isHolder(),
+                        replica.isEligible(),
+                        replica.isAbandoned(),
+                        replica.isRedundant()));
             }
             return new Shape(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
         }

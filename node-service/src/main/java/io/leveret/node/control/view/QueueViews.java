@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the API's queue views. */
@@ -168,8 +169,9 @@ public final class QueueViews {
     }
 
     private static Optional<NodeName> lastLeader(QueuePlacement placement) {
-        return (placement.holders().isEmpty() ? placement.nodes() : placement.holders())
-                .stream().findFirst();
+        return Stream.of(placement.inSync(), placement.holders(), placement.nodes())
+                .flatMap(List::stream)
+                .findFirst();
     }
 
     private String state(@Nullable QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
@@ -247,7 +249,7 @@ public final class QueueViews {
         return new ReplicationView(
                 placement.epoch(),
                 placement.isOpened(),
-                placement.abandoned().size(),
+                placement.awaitedForMerge().size(),
                 names(queue.nodesWithMissingMessages(), false),
                 classifier()
                         .classify(

@@ -66,7 +66,7 @@ public final class SyncProgress {
     /** Whether a live mirror of the queue is not in sync, or its leader may lack messages. */
     public static boolean isBehind(ClusterImage image, QueuePlacement placement) {
         for (Replica replica : placement.replicas()) {
-            if (replica.isAbandoned() || (!replica.isInSync() && image.isLive(replica.node()))) {
+            if (replica.mayHaveMissingMessages() || (!replica.isInSync() && image.isLive(replica.node()))) {
                 return true;
             }
         }

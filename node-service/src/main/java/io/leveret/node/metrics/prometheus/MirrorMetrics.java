@@ -52,7 +52,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
         long leaderless =
                 queues.stream().filter(placement -> placement.leader() == null).count();
         long abandoned = queues.stream()
-                .mapToLong(placement -> placement.abandoned().size())
+                .mapToLong(placement -> placement.awaitedForMerge().size())
                 .sum();
         long incomplete = new SafetyAnalysis(image)
                 .incompleteQueuesByNode().values().stream()

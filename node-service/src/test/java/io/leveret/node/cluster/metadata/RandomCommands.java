@@ -31,6 +31,9 @@ final class RandomCommands {
             return new ClusterCommand.Define(
                     new DefinitionChange.PutVhost(new VhostDefinition(Scenario.V, "", List.of())));
         }
+        if (random.nextInt(200) == 0) {
+            return new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.HOLDER_RELEASE.flag()));
+        }
         List<QueuePlacement> queues = new ArrayList<>(image.placements().values());
         if (queues.isEmpty() || random.nextInt(3) == 0) {
             return cluster(random, image);
@@ -93,7 +96,10 @@ final class RandomCommands {
         long version = queue.version() - (random.nextInt(10) == 0 ? 1 : 0);
         ClusterNode known = image.node(node);
         Replica replica = queue.replica(node);
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(11)) {
+            case 10 ->
+                new ClusterCommand.Release(
+                        List.of(new ClusterCommand.Release.Step(id, queue.epoch(), version, random.nextBoolean())));
             case 0, 1 -> new ClusterCommand.Open(List.of(new ClusterCommand.Open.Step(id, queue.epoch())));
             case 2, 3 ->
                 new ClusterCommand.Join(List.of(new ClusterCommand.Join.Step(

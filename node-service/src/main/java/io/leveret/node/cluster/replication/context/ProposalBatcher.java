@@ -37,6 +37,7 @@ public final class ProposalBatcher {
     private final Batch<ClusterCommand.Open.Step> opens;
     private final Batch<ClusterCommand.Join.Step> joins;
     private final Batch<ClusterCommand.Shrink.Step> shrinks;
+    private final Batch<ClusterCommand.Release.Step> releases;
     private final Batch<ClusterCommand.MergeDone.Step> merges;
     private final Batch<ClusterCommand.Move.Step> moves;
     private final Batch<ClusterCommand.Rebuild.Step> rebuilds;
@@ -61,6 +62,10 @@ public final class ProposalBatcher {
                 this::createShrinkCommand,
                 ClusterCommand.Shrink.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch() && placement.isInSync(step.node()));
+        releases = new Batch<>(
+                ClusterCommand.Release::new,
+                ClusterCommand.Release.Step::incarnation,
+                (placement, step) -> step.appliesTo(placement));
         merges = new Batch<>(
                 ClusterCommand.MergeDone::new,
                 ClusterCommand.MergeDone.Step::incarnation,
@@ -117,6 +122,10 @@ public final class ProposalBatcher {
 
     public void shrink(long incarnation, NodeName node, long epoch) {
         shrinks.add(new ClusterCommand.Shrink.Step(incarnation, node, epoch));
+    }
+
+    public void release(ClusterCommand.Release.Step step) {
+        releases.add(step);
     }
 
     public void mergeDone(long incarnation, NodeName node, long epoch, long version) {

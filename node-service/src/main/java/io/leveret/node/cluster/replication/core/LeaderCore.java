@@ -41,6 +41,7 @@ public final class LeaderCore implements QueueLog {
     private final ProtocolRules rules;
     private final InSyncSet inSync;
     private final AwaitedJoins awaitedJoins;
+    private final HolderRelease release;
     private final Reconciliation reconciliation;
     private final PublisherSessions publishers;
     private final DeadLetterSources deadLetterSources;
@@ -83,6 +84,7 @@ public final class LeaderCore implements QueueLog {
         this.inSync = new InSyncSet(localNode, placement, rules);
         this.awaitedJoins = new AwaitedJoins(inSync);
         awaitedJoins.update(requiredInSync);
+        this.release = new HolderRelease(inSync, proposals, rules);
         this.log = new LeaderLog(state, inSync, output, rules);
         this.reconciliation = new Reconciliation(log, inSync, settings, output, proposals, rules);
         this.deadLetterSources = new DeadLetterSources(log, output);
@@ -232,6 +234,7 @@ public final class LeaderCore implements QueueLog {
         long deadline = mirrorDeadlineNanos();
         inSync.sample(nowNanos, state.end(), deadline);
         awaitedJoins.tick(nowNanos, settings.mirrorDeadlineNanos());
+        release.tick(nowNanos, settings.mirrorDeadlineNanos());
         boolean hasPendingCommit = hasPendingCommit();
         for (ReplicaSet.Replica replica : placement.replicas()) {
             if (replica.node() != localNode
@@ -298,6 +301,7 @@ public final class LeaderCore implements QueueLog {
         ReplicaSet placement = inSync.placement();
         return placement.isOpened()
                 && !hasPendingCommit()
+                && !release.isPending()
                 && inSync.sessions().stream()
                         .allMatch(session -> placement.isInSync(session.node()) && session.durable.equals(state.end()));
     }
@@ -402,14 +406,19 @@ public final class LeaderCore implements QueueLog {
     /** Advances the commit point, and responds to the publishes that were waiting for it. */
     public void advance() {
         ReplicaSet placement = inSync.placement();
-        if (placement.epoch() != epoch || (!placement.isOpened() && rules.isEnabled(ProtocolRule.COMMIT_NEEDS_OPEN))) {
+        if (placement.epoch() != epoch) {
             return;
         }
-        boolean hasAdvanced = log.advance(onCommitted);
         boolean hasEnoughInSync = placement.inSyncCount() >= requiredInSync;
+        release.proposeIfNeeded(!isQuiescent(), publishers.hasPendingConfirms(), hasEnoughInSync || !isQuorum());
+        if (!placement.isOpened() && rules.isEnabled(ProtocolRule.COMMIT_NEEDS_OPEN)) {
+            return;
+        }
+        boolean hasAdvanced = !release.blocksCommits() && log.advance(onCommitted);
         // Too few replicas are in sync. If an evicted mirror may rejoin soon, wait for it instead of nacking.
         boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
-        if (!isJoinAwaited && publishers.hasPendingConfirms()) {
+        boolean isReleaseAwaited = hasEnoughInSync && release.blocksConfirms();
+        if (!isJoinAwaited && !isReleaseAwaited && publishers.hasPendingConfirms()) {
             publishers.completeCommitted(hasEnoughInSync, isDelayingTransients);
         }
         if (hasAdvanced && !inSync.streamingSessions().isEmpty()) {

@@ -15,6 +15,12 @@ public interface MetadataProposals {
     /** Proposes to remove the mirror on the given node from the in-sync set. */
     void proposeShrink(int node, long epoch);
 
+    /**
+     * Proposes to record that the leader commits without the replicas that had left the in-sync set at the given
+     * placement version, and whether it also confirms without them.
+     */
+    void proposeRelease(long epoch, long version, boolean isConfirming);
+
     /** Proposes a planned move of the leadership to the mirror on the given node. */
     void proposeMove(int node, long epoch, long version);
 

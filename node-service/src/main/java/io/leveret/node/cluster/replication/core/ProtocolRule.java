@@ -41,6 +41,10 @@ enum ProtocolRule {
     COMMIT_NEEDS_ALL,
     /** A leader commits nothing until the cluster metadata marks its epoch as open. */
     COMMIT_NEEDS_OPEN,
+    /** A leader commits nothing while a replica outside the in-sync set is still recorded as a holder. */
+    COMMIT_NEEDS_RELEASE,
+    /** A leader confirms nothing while a replica outside the in-sync set is still recorded as eligible. */
+    CONFIRM_NEEDS_RELEASE,
     /** Acks that mirrors sent to an earlier leader do not count. */
     STALE_ACKS_ARE_IGNORED,
     /** A persistent message is confirmed only when every in-sync replica has it on disk. */

@@ -18,13 +18,26 @@ public record ReplicaSet(
         boolean isOpened,
         long lossyEpoch,
         List<Replica> replicas,
-        Map<Integer, Long> boots) {
+        Map<Integer, Long> boots,
+        Departed departed) {
     /** The node number that stands for no leader. */
     public static final int NO_NODE = -1;
 
     /** One replica and the state of its node. */
     public record Replica(
             int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned) {}
+
+    /**
+     * The replicas outside the in-sync set that may still be promoted without losing messages, until the leader
+     * releases them.
+     *
+     * @param holders their nodes, if they have everything that was committed to disk
+     * @param hasEligible whether any has only every confirmed message
+     * @param isMajorityDown whether a holder has left, and the nodes that are recorded as live are no majority
+     */
+    public record Departed(List<Integer> holders, boolean hasEligible, boolean isMajorityDown) {
+        public static final Departed NONE = new Departed(List.of(), false, false);
+    }
 
     /** Returns the replica on the given node, or null. */
     public @Nullable Replica replica(int node) {

@@ -13,11 +13,11 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.context.UsageSource;
 import io.leveret.node.cluster.replication.core.LeaderCore;
-import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.runtime.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,14 +84,18 @@ final class ConditionalDeleter {
             return CompletableFuture.completedFuture(new Result(Status.IN_USE, result.messageCount()));
         } else if (idleNanos == UsageSource.UNKNOWN) {
             return CompletableFuture.failedFuture(undecided());
-        } else if (request.ifEmpty()
-                && core.placement().replicas().stream().anyMatch(ReplicaSet.Replica::isAbandoned)) {
+        } else if (request.ifEmpty() && mayLackMessages()) {
             return CompletableFuture.completedFuture(new Result(Status.INCOMPLETE, 0));
         }
         isFenced = true;
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         propose(request, deleted);
         return deleted.thenApply(ignored -> result);
+    }
+
+    private boolean mayLackMessages() {
+        QueuePlacement placement = context.store.cluster().placement(replica.incarnation());
+        return placement != null && !placement.awaitedForMerge().isEmpty();
     }
 
     private void propose(DeletionRequest request, CompletableFuture<Void> deleted) {

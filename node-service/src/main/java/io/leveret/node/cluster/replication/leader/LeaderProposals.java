@@ -52,6 +52,12 @@ public final class LeaderProposals implements MetadataProposals {
     }
 
     @Override
+    public void proposeRelease(long epoch, long version, boolean isConfirming) {
+        ClusterCommand.Release.Step step = new ClusterCommand.Release.Step(incarnation, epoch, version, isConfirming);
+        context.proposals.handOver(executor, () -> context.proposals.release(step));
+    }
+
+    @Override
     public void proposeMove(int node, long epoch, long version) {
         NodeName name = context.nodeNumbers().name(node);
         if (name != null) {

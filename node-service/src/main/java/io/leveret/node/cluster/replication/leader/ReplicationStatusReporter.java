@@ -53,7 +53,7 @@ final class ReplicationStatusReporter {
                 context.store.localNode(),
                 core.epoch(),
                 state.queue().live().count(),
-                placement == null || placement.abandoned().isEmpty() ? 0 : state.missingCount(),
+                placement == null || placement.awaitedForMerge().isEmpty() ? 0 : state.missingCount(),
                 state.tailSize(),
                 commitTracker.timeSinceCommit(now),
                 commitTracker.stallTime(now),

@@ -42,7 +42,7 @@ class LeaderCoreTest {
         it.publish(1, false);
         List<ReplicaSet.Replica> replicas =
                 List.of(it.placement.replica(1), new ReplicaSet.Replica(2, 1, true, 1, false, true));
-        it.apply(new ReplicaSet(1, 5, 1, 2, true, 5, replicas, it.placement.boots()));
+        it.apply(new ReplicaSet(1, 5, 1, 2, true, 5, replicas, it.placement.boots(), ReplicaSet.Departed.NONE));
         IdRangeSet lost = IdRangeSet.range(4, 1, 1);
         QueueCopyResponse.LiveIds copy =
                 new QueueCopyResponse.LiveIds(MessageId.ZERO, lost.last(), lost, true, QueueMode.PASSIVE);

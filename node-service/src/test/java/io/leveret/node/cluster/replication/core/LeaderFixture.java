@@ -71,7 +71,8 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
                         .mapToObj(node -> new ReplicaSet.Replica(
                                 node, 1, true, 1, node == 1 || List.of(inSync).contains(node), false))
                         .toList(),
-                Map.of(1, 1L, 2, 1L, 3, 1L, 9, 1L));
+                Map.of(1, 1L, 2, 1L, 3, 1L, 9, 1L),
+                ReplicaSet.Departed.NONE);
         core = new LeaderCore(state, placement, settings, this, this, rules);
         core.start();
         core.onMessage(new OriginMessage.Open(CHANNEL, epoch, 1));
@@ -247,6 +248,11 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     @Override
     public void proposeShrink(int node, long epoch) {
         log.add("shrink " + node);
+    }
+
+    @Override
+    public void proposeRelease(long epoch, long version, boolean isConfirming) {
+        log.add(isConfirming ? "release" : "release without confirms");
     }
 
     @Override

@@ -72,7 +72,8 @@ class MergeBoundsTest {
                     QueueFixtures.published(message.withPublishId(publishId), publishId, i, false)));
         }
         MirrorCore replica = new MirrorCore(2, 7, 1, 0, state, output);
-        replica.updatePlacement(new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of()));
+        replica.updatePlacement(
+                new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of(), ReplicaSet.Departed.NONE));
         replica.onConnected(LEADER);
         replica.tick();
         ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(7, 1, replica.lastHelloNumber());

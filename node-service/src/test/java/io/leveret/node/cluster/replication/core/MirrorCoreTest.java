@@ -81,7 +81,8 @@ class MirrorCoreTest {
         List<ReplicaSet.Replica> replicas = List.of(
                 new ReplicaSet.Replica(LEADER, 1, true, 1, true, false),
                 new ReplicaSet.Replica(MIRROR, 1, true, 1, isInSync, false));
-        mirror.updatePlacement(new ReplicaSet(1, EPOCH, LEADER, ++placementVersion, true, 0, replicas, Map.of()));
+        mirror.updatePlacement(new ReplicaSet(
+                1, EPOCH, LEADER, ++placementVersion, true, 0, replicas, Map.of(), ReplicaSet.Departed.NONE));
     }
 
     private void compareUpTo(MessageId last) {

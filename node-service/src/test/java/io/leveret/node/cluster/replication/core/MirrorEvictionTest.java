@@ -105,7 +105,8 @@ class MirrorEvictionTest implements MirrorNodes {
                                 ? new ReplicaSet.Replica(node, boot, isLive, 1, isInSync, false)
                                 : each)
                         .toList(),
-                was.boots()));
+                was.boots(),
+                ReplicaSet.Departed.NONE));
     }
 
     private boolean joinsAfter(long millis) {

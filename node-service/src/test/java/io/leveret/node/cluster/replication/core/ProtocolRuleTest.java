@@ -62,7 +62,7 @@ class ProtocolRuleTest {
     }
 
     private static ReplicaSet led(long epoch, int leader) {
-        return new ReplicaSet(1, epoch, leader, epoch, true, 0, List.of(), Map.of());
+        return new ReplicaSet(1, epoch, leader, epoch, true, 0, List.of(), Map.of(), ReplicaSet.Departed.NONE);
     }
 
     @Test

@@ -276,7 +276,7 @@ class ReplicaStateTest {
         Journal journal = new Journal();
         put(state, journal, QueueFixtures.published(transientMessage(publishId), publishId, 1, false));
         MirrorCore mirror = new MirrorCore(1, 1, 1, 0, state, journal);
-        mirror.updatePlacement(new ReplicaSet(1, 2, 2, 2, true, 2, List.of(), Map.of()));
+        mirror.updatePlacement(new ReplicaSet(1, 2, 2, 2, true, 2, List.of(), Map.of(), ReplicaSet.Departed.NONE));
         mirror.onConnected(2);
         ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(1, 1, mirror.lastHelloNumber());
         MessageId end = new MessageId(2, 1);
