@@ -143,6 +143,28 @@ final class Faults {
         addMissing();
     }
 
+    /** Causes a rare event that is no failure: a checkpoint, a closed channel, low memory, or a command. */
+    void disturb(SimulatedNode node) {
+        SimulatedReplica replica = node.replica;
+        if (replica == null) {
+            return;
+        }
+        if (cluster.random.nextInt(6) == 0) {
+            node.checkpoint();
+        } else if (cluster.random.nextInt(8) == 0) {
+            node.inBatch(() -> node.client().closeChannel());
+        } else if (replica.leader == null || (node.process != null && cluster.random.nextInt(3) == 0)) {
+            node.inBatch(replica::freeMemory);
+        } else if (cluster.hasQueueChanges && !cluster.isPassive && cluster.random.nextInt(6) == 0) {
+            node.inBatch(() -> cluster.coverage.purged += replica.queue.purge());
+        } else if (cluster.random.nextInt(3) == 0) {
+            node.inBatch(() -> replica.leader.synchronise());
+        } else if (cluster.random.nextInt(3) == 0
+                && cluster.role != SimulatedCluster.Role.FORECAST) { // a forecast does not know of a cancellation
+            node.inBatch(() -> replica.leader.cancelSynchronise());
+        }
+    }
+
     /** The policy asks for another leader. */
     void plannedMove(SimulatedNode node) {
         SimulatedReplica leading = node.replica;

@@ -594,8 +594,7 @@ final class Ledger {
      */
     void checkRecovered(int node, long epoch, ReplicaState state) {
         List<PublishId> wanted = confirmedWhenRecovered.getOrDefault(epoch, List.of());
-        boolean isTold =
-                lossy.stream().allMatch(each -> !losingConfirms.contains(each.kind()) || each.epoch() > epoch);
+        boolean isTold = lossy.stream().allMatch(each -> !losingConfirms.contains(each.kind()) || each.epoch() > epoch);
         if (!isTold || !purges.isEmpty()) {
             return;
         }

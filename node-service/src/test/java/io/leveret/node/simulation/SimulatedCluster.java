@@ -524,27 +524,11 @@ final class SimulatedCluster {
                     node.noticePeer(peer.number);
                 }
             }
-            default -> rarely(node);
-        }
-    }
-
-    private void rarely(SimulatedNode node) {
-        SimulatedReplica replica = node.replica;
-        if (isResting || replica == null) {
-            return;
-        }
-        if (random.nextInt(6) == 0) {
-            node.checkpoint();
-        } else if (random.nextInt(8) == 0) {
-            node.inBatch(() -> node.client().closeChannel());
-        } else if (replica.leader == null || (node.process != null && random.nextInt(3) == 0)) {
-            node.inBatch(replica::freeMemory);
-        } else if (hasQueueChanges && !isPassive && random.nextInt(6) == 0) {
-            node.inBatch(() -> coverage.purged += replica.queue.purge());
-        } else if (random.nextInt(3) == 0) {
-            node.inBatch(() -> replica.leader.synchronise());
-        } else if (random.nextInt(3) == 0 && role != Role.FORECAST) { // a forecast does not know of a cancellation
-            node.inBatch(() -> replica.leader.cancelSynchronise());
+            default -> {
+                if (!isResting) {
+                    faults.disturb(node);
+                }
+            }
         }
     }
 
