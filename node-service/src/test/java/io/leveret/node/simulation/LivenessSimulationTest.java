@@ -48,12 +48,12 @@ class LivenessSimulationTest {
                 .isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"COMMIT_NEEDS_RELEASE", "CONFIRM_NEEDS_RELEASE"})
-    void eachRuleIsMissedWhenItIsGone(String rule) {
+    @Test
+    void committingWithoutAReleaseLosesMessages() {
         long seed = LongStream.rangeClosed(1, MAX_SEEDS)
-                .filter(each -> !failure(cluster(each, List.of(rule)).withHolderRelease())
-                        .isEmpty())
+                .filter(each -> failure(
+                                cluster(each, List.of("COMMIT_NEEDS_RELEASE")).withHolderRelease())
+                        .startsWith("I1 "))
                 .findFirst()
                 .orElseThrow();
         assertThat(failure(cluster(seed, List.of()).withHolderRelease())).isEmpty();

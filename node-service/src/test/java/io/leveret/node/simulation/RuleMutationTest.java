@@ -15,10 +15,9 @@ import org.junit.jupiter.api.TestFactory;
  * holds with all rules. This shows that the simulation would notice if the code lost the rule. The seed that is known
  * to fail is tried first.
  *
- * <p>Not all are here. {@code DeadLetterSimulationTest} and {@code LivenessSimulationTest} do the same
- * for dead letters and holders. {@code ProtocolRuleTest} and
- * {@code LeaderCoreTest} show directly what those rules do that have another barrier behind them, or need a schedule
- * that is too rare to wait for.
+ * <p>Not all are here. {@code DeadLetterSimulationTest} and {@code LivenessSimulationTest} do the same for dead
+ * letters and holders. {@code ProtocolRuleTest}, {@code LeaderCoreTest} and {@code HolderReleaseTest} show directly what
+ * those rules do that have another barrier behind them, or need a schedule that is too rare to wait for.
  */
 class RuleMutationTest {
     private static final int MAX_SEEDS = 3000;

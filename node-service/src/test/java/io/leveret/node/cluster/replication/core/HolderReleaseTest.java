@@ -75,4 +75,23 @@ class HolderReleaseTest {
         record(it, new Departed(List.of(), true, false));
         assertThat(it.taken()).containsExactly("nack 1..1");
     }
+
+    /** The leader also proposes the release without this rule, so a loss takes a schedule too rare for the simulation. */
+    @Test
+    void aConfirmWaitsUntilNoReplicaIsEligible() {
+        Departed eligible = new Departed(List.of(), true, false);
+        LeaderFixture it = leader(LeaderFixture.settings(1), eligible);
+        it.publish(1, true);
+        it.fsync();
+        assertThat(it.taken()).containsExactly("release");
+        record(it, Departed.NONE);
+        assertThat(it.taken()).containsExactly("ack 1..1");
+
+        LeaderFixture hasty =
+                new LeaderFixture(LeaderFixture.settings(1), Seams.allExcept(ProtocolRule.CONFIRM_NEEDS_RELEASE));
+        record(hasty, eligible);
+        hasty.publish(1, true);
+        hasty.fsync();
+        assertThat(hasty.taken()).contains("ack 1..1");
+    }
 }
