@@ -89,8 +89,9 @@ final class ForcedStart {
             return new Line(ref, QueueOutcome.UNAVAILABLE, 0, 0);
         }
         long messages = counts.getOrDefault(ref.replica(), 0L);
+        // Being a holder is not enough: the others may have released this replica after it left.
         boolean isComplete =
-                previous.holders().contains(self) && previous.abandoned().isEmpty();
+                previous.isInSync(self) && previous.awaitedForMerge().isEmpty();
         return new Line(ref, isComplete ? QueueOutcome.CONTINUED : QueueOutcome.INCOMPLETE, messages, messages);
     }
 
