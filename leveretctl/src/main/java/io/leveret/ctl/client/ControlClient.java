@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
@@ -31,7 +33,15 @@ public final class ControlClient {
     /** The error reason that a node returns if its process is running but its broker is stopped. */
     private static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
-    private final NodeAddress address;
+    /** Whether the port has yet to be verified: see {@link #locateOnHost}. */
+    private enum Lookup {
+        NONE,
+        OPTIONAL,
+        REQUIRED
+    }
+
+    private volatile NodeAddress address;
+    private volatile Lookup pendingLookup = Lookup.NONE;
     private final Supplier<String> secret;
     private final boolean requireTls;
     private final int timeoutMillis;
@@ -54,7 +64,9 @@ public final class ControlClient {
     }
 
     public ControlClient withoutTimeout() {
-        return new ControlClient(address, secret, requireTls, 0, namesToEscape);
+        ControlClient unlimited = new ControlClient(address, secret, requireTls, 0, namesToEscape);
+        unlimited.pendingLookup = pendingLookup;
+        return unlimited;
     }
 
     /** Returns a client for another node of the cluster. */
@@ -63,35 +75,68 @@ public final class ControlClient {
     }
 
     /**
-     * Returns a client for the named node if this address belongs to another member on the same host. Only one node of
-     * a host has the default port, and a command for any other must not run there.
+     * Returns a client that first checks which node responds, and turns to the named one if that is another member on
+     * the same host. Only one node of a host has the default port, and a command for any other must not run there.
      *
      * @param isRequired whether to fail if the responder does not know that node, instead of using the responder
      */
     public ControlClient locateOnHost(boolean isRequired) {
-        JsonNode cluster;
-        try {
-            cluster = request(ProcessOperations.DISCOVER.at()).body();
-        } catch (NodeUnreachableException | CtlException e) {
-            return this; // the command reports the failure, or waits for the node
+        ControlClient located = forNode(address);
+        located.pendingLookup = isRequired ? Lookup.REQUIRED : Lookup.OPTIONAL;
+        return located;
+    }
+
+    /** Runs before each request until it has succeeded, so that its failure is the failure of that request. */
+    private synchronized void completeLookup() {
+        if (pendingLookup == Lookup.NONE) {
+            return;
         }
-        String responder = cluster.path("node").asString("");
-        if (responder.equals(node()) || !responder.endsWith("@" + address.host())) {
-            return this;
+        HostMembers found = fetchHostMembers();
+        if (found.responder().isEmpty() && pendingLookup == Lookup.REQUIRED) {
+            throw wrongNode("does not report its name, so it may not be");
         }
-        ControlClient located = cluster.path("members").values().stream()
-                .map(member -> MemberAddress.parse(member.asString("")))
-                .filter(member -> member.name().value().equals(node()))
-                .findFirst()
-                .map(member -> forNode(new NodeAddress(node(), address.host(), member.controlPort())))
-                .orElse(null);
-        if (located == null && isRequired) {
-            throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "the node at " + address.host() + ":" + address.port() + " is " + responder + ", not " + node()
-                            + ". Correct the name, or set LEVERET_CONTROL to the node's host and control port");
+        if (!found.responder().equals(node()) && found.responder().endsWith("@" + address.host())) {
+            Integer port = found.controlPorts().get(node());
+            if (port != null) {
+                address = new NodeAddress(node(), address.host(), port);
+            } else if (pendingLookup == Lookup.REQUIRED) {
+                throw wrongNode("is " + found.responder() + ", not");
+            }
         }
-        return located == null ? this : located;
+        pendingLookup = Lookup.NONE;
+    }
+
+    /** The name of the responding node, which is empty if unknown, and the ports of its cluster by node name. */
+    private record HostMembers(String responder, Map<String, Integer> controlPorts) {}
+
+    private HostMembers fetchHostMembers() {
+        Map<String, Integer> ports = new HashMap<>();
+        Response cluster = requestDirectly(ProcessOperations.DISCOVER.at());
+        if (cluster.isOk()) {
+            cluster.body().path("members").forEach(text -> {
+                MemberAddress member = MemberAddress.parse(text.asString(""));
+                ports.put(member.name().value(), member.controlPort());
+            });
+            return new HostMembers(cluster.body().path("node").asString(""), ports);
+        }
+        // A node refuses discovery while it belongs to no cluster, as after a reset, and briefly during a start.
+        JsonNode known = requestDirectly(ProcessOperations.MEMBERS.at()).body();
+        for (JsonNode member : known.path("others")) {
+            String control = member.path("control").asString("");
+            if (!control.isEmpty()) {
+                ports.put(
+                        member.path("name").asString(""),
+                        Integer.valueOf(control.substring(control.lastIndexOf(':') + 1)));
+            }
+        }
+        return new HostMembers(known.path("self").path("name").asString(""), ports);
+    }
+
+    private CtlException wrongNode(String problem) {
+        return CtlException.error(
+                CtlException.UNAVAILABLE,
+                "the node at " + address.host() + ":" + address.port() + " " + problem + " " + node()
+                        + ". Correct the name, or set LEVERET_CONTROL to the node's host and control port");
     }
 
     /** Returns the nodes whose share any response so far has lacked. */
@@ -205,6 +250,11 @@ public final class ControlClient {
 
     /** Sends a request and returns the response, whatever its status. */
     public Response request(Call<?> request) {
+        completeLookup();
+        return requestDirectly(request);
+    }
+
+    private Response requestDirectly(Call<?> request) {
         Response response;
         try {
             response = exchange(request);
