@@ -51,6 +51,7 @@ import io.leveret.node.server.lifecycle.ForceBootMonitor;
 import io.leveret.node.server.lifecycle.Maintenance;
 import io.leveret.node.server.lifecycle.MajorityFinder;
 import io.leveret.node.server.lifecycle.MemberCommands;
+import io.leveret.node.server.lifecycle.ReplacementMonitor;
 import io.leveret.node.server.lifecycle.RestartReason;
 import io.leveret.node.server.lifecycle.StartupWaiter;
 import io.leveret.node.server.lifecycle.SyncBeforeStop;
@@ -390,6 +391,8 @@ final class Broker implements MemberCommands.OpenBroker {
         components.alarms.listenTo(transport);
         new ClusterConnector(settings, dataDir, store, transport, progressExchange, resources, faultHandler)
                 .connect(identity, failureDetector, restartReason, abortSignal);
+        register(new ReplacementMonitor(
+                store, settings.roster().clusterId(), config.clusterInterface(), majorityFinder, faultHandler));
         leases.start();
     }
 

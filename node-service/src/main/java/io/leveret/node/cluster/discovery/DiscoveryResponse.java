@@ -15,4 +15,18 @@ public record DiscoveryResponse(NodeName node, @Nullable String clusterId, List<
     public Optional<Roster> cluster() {
         return Optional.ofNullable(clusterId).map(id -> new Roster(id, members));
     }
+
+    /** Returns the host:port of the node's control API, according to its own member list. */
+    public String controlAddress() {
+        return controlAddressOf(node);
+    }
+
+    /** Returns the host:port of a member's control API, for use in messages. */
+    public String controlAddressOf(NodeName member) {
+        return members.stream()
+                .filter(address -> address.name().equals(member))
+                .map(MemberAddress::control)
+                .findFirst()
+                .orElse("an unknown address");
+    }
 }

@@ -114,7 +114,10 @@ final class PeerLinks {
     /** Resumes the link that an inbound connection requests, or starts a new one. Called on the connection's loop. */
     void onInboundAuthenticated(AuthenticatedConnection conn, ResumePosition position, PeerHandshake handshake) {
         NettyPeerLink link = links.get(conn.peer());
-        if (link != null && link.matches(conn.boot(), position)) {
+        if (link != null && link.peerBoot() > conn.boot()) {
+            // A process that has been replaced must not disconnect its successor before it exits.
+            conn.channel().close();
+        } else if (link != null && link.matches(conn.boot(), position)) {
             loops.move(conn.channel(), link.executor(), () -> resumeLink(link, conn, position, handshake));
         } else {
             startLink(conn, handshake);

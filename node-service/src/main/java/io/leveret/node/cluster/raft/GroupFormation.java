@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * no data, and the node is configured to join ----> never start with the initial voters
  * has data, and a new address --------------------> the leader removes this node from the voters, and adds it again
  * has data, and a new name -----------------------> the leader removes the former name, and adds the new one
+ * has voted, and the leader has another address --> exit, because only a process that is starting moves the vote
  * data was corrupt, and no other voter has any ---> retry; an operator must restore it
  * </pre>
  *
@@ -49,9 +52,12 @@ final class GroupFormation {
     private final LocalRaftServer raft;
     private final Stage initialStage;
     private volatile int generation;
-    private boolean isGroupStarted;
+    private volatile boolean isGroupStarted;
     private boolean isComplete;
     private boolean isRecorded;
+    /** Whether the cluster has had this node as a voter at its current address since the store was opened. */
+    private boolean hasHeldVote;
+
     private boolean isNoLeaderLogged;
     private final Set<RaftPeerId> foreignPeers = new HashSet<>();
     private List<String> lastUnreachable = List.of();
@@ -76,6 +82,11 @@ final class GroupFormation {
     /** Whether this node had a log when its store was opened. */
     boolean hadLog() {
         return initialStage == Stage.VOTER || initialStage == Stage.LEARNER;
+    }
+
+    /** Whether this node can only join an existing group, and has not been let in yet. */
+    boolean awaitsLeader() {
+        return !isGroupStarted && initialStage != Stage.NEW;
     }
 
     /** Makes one attempt to form or join the Raft group. Returns true once this node is a voter, or about to be. */
@@ -174,8 +185,9 @@ final class GroupFormation {
         if (view.contains(raft.self())) {
             LOG.warn(
                     "{} is a cluster member, but has no metadata: it rejoins, and"
-                            + " fetches the metadata from the other nodes",
-                    raft.self());
+                            + " fetches the metadata from the other nodes. It replaces the process at {}",
+                    raft.self(),
+                    Objects.requireNonNullElse(view.otherAddressOf(raft.selfPeer()), "its own address"));
             raft.adminClient().changeVoters(view.leader(), view.voters(), view.without(raft.self()));
         }
         LOG.info("this node joins as a learner, and votes when it has caught up");
@@ -210,7 +222,7 @@ final class GroupFormation {
 
     /** Returns this node's voter entry if it has an old address or name. It must be removed to avoid double votes. */
     private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
-        if (view.hasOldAddress(raft.selfPeer())) {
+        if (view.otherAddressOf(raft.selfPeer()) != null) {
             return raft.self();
         }
         return files.readRenameRequest()
@@ -247,24 +259,38 @@ final class GroupFormation {
         }
     }
 
+    /** Called periodically once this node has caught up, so that its own list of voters is not an outdated one. */
+    void onCaughtUp() {
+        hasHeldVote = hasHeldVote || raft.currentVoters().stream().anyMatch(this::isSelfAtCurrentAddress);
+    }
+
+    private boolean isSelfAtCurrentAddress(RaftPeer voter) {
+        return voter.getId().equals(raft.self())
+                && voter.getAddress().equals(raft.selfPeer().getAddress());
+    }
+
     /**
-     * Checks why no Raft leader is contacting this node, and returns whether the leader reports that it is no longer a
-     * member. Rejoins if the leader has an outdated address for it, or has aborted its join.
+     * Checks why no Raft leader is contacting this node. Returns the reason to exit if it is no longer a member, or a
+     * newer process has its vote. Rejoins if the leader has an outdated address for it, or has aborted its join.
      */
-    boolean checkRemovedByLeader() {
+    Optional<String> checkExcludedByLeader() {
         LeaderView view = findLeaderView();
         if (view == null) {
-            return false;
+            return Optional.empty();
         }
-        if (view.hasOldAddress(raft.selfPeer())) {
-            restartJoin("its address has changed");
+        String otherAddress = view.otherAddressOf(raft.selfPeer());
+        if (otherAddress != null) {
+            if (hasHeldVote) {
+                return Optional.of(ExitReasons.replacedBy(otherAddress));
+            }
+            restartJoin("its address has changed from " + otherAddress);
         } else if (!view.contains(raft.self())) {
             if (isRecorded) {
-                return true;
+                return Optional.of(ExitReasons.REMOVED);
             }
             restartJoin("it was unreachable for too long while joining");
         }
-        return false;
+        return Optional.empty();
     }
 
     private void restartJoin(String reason) {
@@ -298,10 +324,15 @@ final class GroupFormation {
             return voters.stream().anyMatch(voter -> voter.getId().equals(node));
         }
 
-        boolean hasOldAddress(RaftPeer node) {
+        /** Returns the address under which the node votes, or null unless that differs from the given one. */
+        @Nullable
+        String otherAddressOf(RaftPeer node) {
             return voters.stream()
-                    .anyMatch(voter -> voter.getId().equals(node.getId())
-                            && !voter.getAddress().equals(node.getAddress()));
+                    .filter(voter -> voter.getId().equals(node.getId()))
+                    .map(RaftPeer::getAddress)
+                    .filter(address -> !address.equals(node.getAddress()))
+                    .findAny()
+                    .orElse(null);
         }
 
         List<RaftPeer> without(RaftPeerId node) {
@@ -313,7 +344,7 @@ final class GroupFormation {
         LeaderView view = findLeaderView();
         if (view == null && !isNoLeaderLogged) {
             LOG.info(
-                    "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on a node that has the data");
+                    "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on the node with the newest data, which cluster_status names");
         }
         isNoLeaderLogged = view == null;
         return view;

@@ -199,6 +199,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
         long now = clock.nanoTime();
         formation.markJoinedIfRecorded(image);
+        if (hasCaughtUp()) {
+            formation.onCaughtUp();
+        }
         maintenance.step(image, now);
         voterRemoval.step(raft, formation, image, hasMajority(), now);
         if (hasNewLeader.getAndSet(false)) {
@@ -381,6 +384,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** Returns the last entry that changed the definitions or the {@link ConnectionEpochs}. Updated before the change is visible. Thread-safe. */
     public LogPosition definitionsVersion() {
         return definitionsVersion;
+    }
+
+    /** Whether this node has no Raft log to vote with, and waits to join its cluster. May be called from any thread. */
+    public boolean isWaitingToJoin() {
+        return formation.awaitsLeader();
     }
 
     /** Returns whether this process has ever caught up with a majority. May be called from any thread. */

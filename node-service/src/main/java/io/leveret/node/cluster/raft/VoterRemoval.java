@@ -27,9 +27,6 @@ public final class VoterRemoval {
     /** Grace period, in election timeouts, for a voter that is not in the metadata but may be about to register. */
     private static final int UNREGISTERED_GRACE_TIMEOUTS = 5;
 
-    static final String REMOVED_MESSAGE =
-            "the cluster has forgotten this node. It keeps its data: start it again, and use join_cluster or reset, which set its messages aside";
-
     private record Waiter(NodeName node, CompletableFuture<@Nullable Void> future) {}
 
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
@@ -73,7 +70,7 @@ public final class VoterRemoval {
     /** Called when this node is removed from the metadata. Stops the node, unless it is leaving and must still vote. */
     void onSelfRemoved() {
         if (!isRemovalExpected) {
-            onExcluded(REMOVED_MESSAGE);
+            onExcluded(ExitReasons.REMOVED);
         }
     }
 
@@ -139,9 +136,7 @@ public final class VoterRemoval {
     /** Queries the peers to find out why there is no leader. Runs one check per call, as each may take seconds. */
     private void diagnoseMissingLeader(GroupFormation formation) {
         if (checkCount++ % 2 == 1) {
-            if (formation.checkRemovedByLeader()) {
-                onExcluded(REMOVED_MESSAGE);
-            }
+            formation.checkExcludedByLeader().ifPresent(this::onExcluded);
         } else if (isRemovalExpected && formation.isLeftBehind()) {
             selfRemoved.completeExceptionally(
                     new IllegalStateException("another node went on without this one after force_boot."

@@ -11,6 +11,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +38,8 @@ class PeerLinkTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
 
+    private static final long BOOT = 3;
+
     private final List<End> ends = new ArrayList<>();
 
     /** One node's end of the links, with its own event loops. */
@@ -53,10 +56,14 @@ class PeerLinkTest {
         }
 
         End(NodeName name, String secret, long silenceMillis, long waitingBytesMax) {
+            this(name, secret, silenceMillis, waitingBytesMax, BOOT);
+        }
+
+        End(NodeName name, String secret, long silenceMillis, long waitingBytesMax, long boot) {
             transport = new NettyPeerTransport(
                     new PeerConfig(
                             name,
-                            3,
+                            boot,
                             new InetSocketAddress("127.0.0.1", 0),
                             secret.getBytes(UTF_8),
                             silenceMillis,
@@ -138,6 +145,21 @@ class PeerLinkTest {
 
     private static byte[] bytes(String text) {
         return text.getBytes(UTF_8);
+    }
+
+    @Test
+    void anOlderProcessDoesNotDisplaceTheLinkOfANewerOne() {
+        End[] pair = pair();
+        PeerLink link = pair[1].link(A);
+        End older = new End(A, "secret", 10_000, NettyPeerLink.MAX_WAITING_BYTES, BOOT - 1);
+        older.know(B, pair[1]);
+
+        await().during(Duration.ofSeconds(1)).until(() -> link.equals(pair[1].transport.link(A)));
+        assertThat(older.events).isEmpty();
+
+        // A replaced disk can have a lower boot number, so it connects once the newer process is gone.
+        pair[0].transport.close();
+        await().until(() -> pair[1].transport.link(A), next -> next != null && next.peerBoot() == BOOT - 1);
     }
 
     @Test

@@ -8,9 +8,14 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SystemClock;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -20,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Stops all nodes in each step of a change of voters. Ratis appends two lists: a joint one with the old and the new voters,
@@ -28,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class VoterChangeTest extends MetadataStores {
     private static final String BEFORE_APPEND = "RaftServerImpl.appendEntries";
     private static final String BEFORE_ANSWER = BEFORE_APPEND + ".logComplete";
+    private static final String BEFORE_VOTE = "RaftServerImpl.requestVote";
     private static final String A = NAMES.get(0);
     private static final String B = NAMES.get(1);
     private static final String C = NAMES.get(2);
@@ -45,6 +52,7 @@ class VoterChangeTest extends MetadataStores {
     void letAllThrough() {
         CodeInjectionForTesting.remove(BEFORE_APPEND);
         CodeInjectionForTesting.remove(BEFORE_ANSWER);
+        CodeInjectionForTesting.remove(BEFORE_VOTE);
     }
 
     private void holdAt(Step step) {
@@ -164,5 +172,74 @@ class VoterChangeTest extends MetadataStores {
 
         assertThat(get(stores.get(leader()).submit(vhost("needs the node that moved"))))
                 .isEqualTo(Outcome.CREATED);
+    }
+
+    @Test
+    void aFrozenProcessDoesNotTakeItsVoteBackFromACopy() throws Exception {
+        Voter former = new Voter(
+                new NodeName(C), BreakableNetwork.ADDRESS, voters.get(2).port());
+        Voter copy = new Voter(new NodeName(C), "127.0.0.1", FreePorts.choose(1).get(0));
+        FreezableClock clock = new FreezableClock();
+        voters = List.of(voters.get(0), voters.get(1), former);
+        BreakableNetwork network = new BreakableNetwork(List.of(former.port()));
+        List<CompletionStage<?>> starts = List.of(start(A), start(B), start(C, clock));
+        try (RatisMetadataStore older = stores.get(C)) {
+            try (network) {
+                for (CompletionStage<?> each : starts) {
+                    get(each);
+                }
+                await().until(() -> {
+                    older.transferRaftLeadership(new NodeName(A));
+                    return !leader().equals(C) && older.hasMajority();
+                });
+                get(older.clusterUpToDate());
+                CodeInjectionForTesting.put(BEFORE_VOTE, (voter, candidate, arguments) -> {
+                    if (candidate.toString().equals(C)) {
+                        throw new IllegalStateException("held by the test");
+                    }
+                    return false;
+                });
+                clock.freeze();
+            }
+            try {
+                Path original = directory;
+                directory = Files.createDirectory(original.resolve("copy"));
+                FileSystemUtils.copyRecursively(original.resolve(C), directory.resolve(C));
+                voters = List.of(voters.get(0), voters.get(1), copy);
+                get(start(C));
+            } finally {
+                clock.thaw();
+            }
+            await().until(() -> !faults.isEmpty());
+        }
+
+        assertThat(faults).allMatch(each -> each.contains("a newer process of this node, at 127.0.0.1:" + copy.port()));
+        faults.clear();
+        assertThat(get(stores.get(C).submit(vhost("served by the copy")))).isEqualTo(Outcome.CREATED);
+    }
+
+    /** Blocks the threads that read it while it is frozen. */
+    private static final class FreezableClock implements NodeClock {
+        private final NodeClock system = new SystemClock();
+        private volatile CompletableFuture<Boolean> thawed = CompletableFuture.completedFuture(true);
+
+        void freeze() {
+            thawed = new CompletableFuture<>();
+        }
+
+        void thaw() {
+            thawed.complete(true);
+        }
+
+        @Override
+        public long nanoTime() {
+            thawed.join();
+            return system.nanoTime();
+        }
+
+        @Override
+        public long currentTimeMillis() {
+            return system.currentTimeMillis();
+        }
     }
 }

@@ -28,10 +28,10 @@ class VoterRemovalTest {
     @Test
     void aForgottenNodeSaysSoAlthoughItsGroupHasEndedFirst() {
         removal.onRaftStopped(0);
-        removal.onExcluded(VoterRemoval.REMOVED_MESSAGE);
+        removal.onExcluded(ExitReasons.REMOVED);
         removal.onRaftStopped(VoterRemoval.REMOVAL_NOTICE_TIMEOUT_NANOS);
 
-        assertThat(faults).containsExactly(VoterRemoval.REMOVED_MESSAGE);
+        assertThat(faults).containsExactly(ExitReasons.REMOVED);
     }
 
     @Test
