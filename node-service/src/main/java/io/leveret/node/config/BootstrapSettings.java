@@ -16,6 +16,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.control.definitions.StartupDefinitions;
 import io.leveret.node.control.spi.VhostInitializer;
 import io.leveret.node.runtime.Randomness;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,22 @@ public record BootstrapSettings(
             changes.addAll(vhostInitializer.initialChanges(vhost, name -> createsUser(changes, name), randomness));
         }
         return new ClusterCommand.Form(changes);
+    }
+
+    /** Whether a new cluster with these settings would have the users, vhosts and defaults of an earlier one. */
+    public boolean recreates(ClusterCommand.Form earlier, Randomness randomness) {
+        List<DefinitionChange> changes = formCommand(null, randomness).changes();
+        return earlier.changes().stream()
+                .allMatch(change -> change instanceof DefinitionChange.PutUser put
+                        ? createsUser(changes, put.user().name()) && !hasOtherDefaultPassword(put.user())
+                        // The global parameters are the cluster's name and id, which must not be kept.
+                        : change instanceof DefinitionChange.PutGlobalParameter || changes.contains(change));
+    }
+
+    private boolean hasOtherDefaultPassword(UserDefinition stored) {
+        return stored.name().value().equals(user)
+                && !PasswordHash.matches(
+                        stored.passwordHash(), stored.hashingAlgorithm(), password.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void requireDecoded(String setting, String value) {

@@ -60,12 +60,16 @@ public record ComponentSettings(
         Roster roster =
                 MemberFiles.forDataDirectory(dataDir).roster().orElse(new Roster(Roster.NO_ID, config.members()));
         if (!roster.contains(config.nodeName())) {
-            throw new IOException(
-                    "the data in " + dataDir + " does not belong to " + config.nodeName() + ", but to one of "
-                            + roster.names()
-                            + ". Give the node its former name, or an empty data directory");
+            throw wrongOwner(config, dataDir, "one of " + roster.names());
         }
         return new ComponentSettings(config, roster.with(config.self()), version, tls);
+    }
+
+    /** Returns the error for a data directory of another node. The process exits, so no remedy may need a command. */
+    public static IOException wrongOwner(NodeConfig config, Path dataDir, String owner) {
+        return new IOException("the data in " + dataDir + " does not belong to " + config.nodeName() + ", but to "
+                + owner + ". To keep the data, give the node its former name. To start empty, move the contents of that"
+                + " directory elsewhere. See docs/operating/clustering.md#clone-or-rename-a-host");
     }
 
     /** Returns a {@link DataUpgrade} for the configured data directory. Only for a node without a standby process. */

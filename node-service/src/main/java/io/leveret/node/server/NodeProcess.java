@@ -233,6 +233,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
             dataDir.runWithLock(() -> {
                 ComponentSettings.dataUpgrade(config).run();
                 dataDir.finishReset(randomness, clock);
+                directoryReset.resetIfUnusedByFormerNode();
                 clusterJoin.findCluster();
                 directoryCheck.awaitStart();
                 clusterJoin.clearWaitReason();

@@ -1,13 +1,16 @@
 package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.Causes;
+import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.StoredMetadata;
+import io.leveret.node.cluster.raft.UnusedMetadata;
 import io.leveret.node.cluster.replication.storage.StoredReplicas;
 import io.leveret.node.config.ComponentSettings;
 import io.leveret.node.config.NodeConfig;
@@ -17,6 +20,7 @@ import io.leveret.node.journal.FileJournal;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAsideQueue;
@@ -82,6 +86,34 @@ public final class DataDirectoryReset {
         clusterJoin.leave();
         dataDir.reset(new SecureRandomness(), clock);
         return queues;
+    }
+
+    /**
+     * Empties a directory that a node of another name has started on but never used, as on a machine that was cloned
+     * after its package's first start. The node gets a cluster id and a store id of its own, and can join the original.
+     */
+    public void resetIfUnusedByFormerNode() throws IOException {
+        Roster roster = clusterJoin.storedRoster().orElse(null);
+        if (roster == null
+                || roster.members().size() != 1
+                || roster.contains(config.nodeName())
+                || clusterJoin.files().readRenameRequest().isPresent()
+                || clusterJoin.files().claimAgainst(roster).isPresent()
+                || !setAside.list().isEmpty()) {
+            return;
+        }
+        NodeName former = roster.names().get(0);
+        Randomness randomness = new SecureRandomness();
+        if (UnusedMetadata.initialDefinitions(MetadataDirectory.resolve(dataDir.path()), former)
+                .filter(form -> config.bootstrap().recreates(form, randomness))
+                .isPresent()) {
+            LOG.warn(
+                    "the data in {} belonged to {}, which never had another member, a queue or a definition. {} starts empty",
+                    dataDir.path(),
+                    former,
+                    config.nodeName());
+            dataDir.reset(randomness, clock);
+        }
     }
 
     /**
