@@ -15,13 +15,16 @@ import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /** Whole nodes with their control APIs, in this process. */
 @Timeout(300)
@@ -191,6 +195,18 @@ public abstract class WholeNodesTest {
         atOnce(NodeProcess::stopBroker, nodes.toArray(Node[]::new));
         threads.shutdownNow();
         assertThat(fatal).isEmpty();
+    }
+
+    /** The node is idle, so its files are what a snapshot of its disk would have. */
+    public Path snapshot(Node node) {
+        Path copy = directory.resolve("snapshot-" + node.address.name());
+        await().ignoreExceptions().until(() -> {
+            FileTree.delete(copy);
+            byte[] before = Files.readAllBytes(node.data().resolve("metadata/progress"));
+            FileSystemUtils.copyRecursively(node.data(), copy);
+            return Arrays.equals(before, Files.readAllBytes(node.data().resolve("metadata/progress")));
+        });
+        return copy;
     }
 
     public void atOnce(Consumer<NodeProcess> action, Node... all) throws Exception {

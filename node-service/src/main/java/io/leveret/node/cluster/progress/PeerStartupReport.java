@@ -24,7 +24,7 @@ public record PeerStartupReport(
         SERVING
     }
 
-    /** Returns a placeholder for a peer that cannot provide a report, such as one that runs release 0.3.0. */
+    /** Returns a placeholder for a peer that runs release 0.3.0, which has no reports. */
     public static PeerStartupReport placeholder(String clusterId) {
         return new PeerStartupReport(clusterId, -1, State.WAITING, ProgressMark.NONE, false, false);
     }

@@ -10,6 +10,7 @@ import io.leveret.node.cluster.metadata.ForceBootReport.Line;
 import io.leveret.node.cluster.metadata.ForceBootReport.QueueOutcome;
 import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.cluster.metadata.MetadataSummary;
 import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
@@ -21,11 +22,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,9 +59,11 @@ public final class ForceBoot {
     public static void prepare(MetadataSettings settings, Set<NodeName> removedNodes) throws IOException {
         completePreparation(settings);
         SnapshotConfiguration.completeInstall(settings.logDirectory());
-        if (!FileTree.exists(StoredLog.configurationFile(settings.logDirectory()))) {
-            throw new IOException(
-                    "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
+        Path configurationFile = StoredLog.configurationFile(settings.logDirectory());
+        if (!FileTree.exists(configurationFile)) {
+            // A copy of a running node's disk can lack this file, by which the next start recognises the log.
+            new AtomicFile(configurationFile)
+                    .write(requireConfiguration(settings.logDirectory()).toByteArray());
         }
         Set<NodeName> allRemoved = new TreeSet<>(removedNodes);
         allRemoved.addAll(nodesToRemove(settings));
@@ -79,6 +84,19 @@ public final class ForceBoot {
             }
         }
         return image;
+    }
+
+    /** Describes the log that a forced boot would start with. Read-only, so the store may be open. */
+    public static MetadataSummary summarize(MetadataSettings settings) throws IOException {
+        MemberState state = settings.readState();
+        Path log = settings.logDirectory();
+        TermIndex last = StoredLog.lastEntry(log);
+        return new MetadataSummary(
+                state.generation(),
+                last == null ? 0 : last.getTerm(),
+                last == null ? -1 : last.getIndex(),
+                countVoters(log).orElse(settings.voters().size()),
+                state.hasLog());
     }
 
     private static List<NodeName> nodesToRemove(MetadataSettings settings) throws IOException {
@@ -154,29 +172,35 @@ public final class ForceBoot {
         }
     }
 
-    /** Returns the number of voters in a Raft log on disk. During a configuration change, returns the lower count. */
-    public static int countVoters(Path groupDir) throws IOException {
-        RaftConfigurationProto config = lastConfigEntry(groupDir).getConfigurationEntry();
-        return config.getOldPeersCount() == 0
-                ? config.getPeersCount()
-                : Math.min(config.getPeersCount(), config.getOldPeersCount());
+    /**
+     * Returns the number of voters in a Raft log on disk, or empty if it names none. During a configuration change,
+     * returns the lower count.
+     */
+    public static OptionalInt countVoters(Path groupDir) throws IOException {
+        LogEntryProto entry = StoredLog.lastConfiguration(groupDir);
+        if (entry == null) {
+            return OptionalInt.empty();
+        }
+        RaftConfigurationProto config = entry.getConfigurationEntry();
+        return OptionalInt.of(
+                config.getOldPeersCount() == 0
+                        ? config.getPeersCount()
+                        : Math.min(config.getPeersCount(), config.getOldPeersCount()));
     }
 
-    private static LogEntryProto lastConfigEntry(Path groupDir) throws IOException {
-        LogEntryProto[] last = {StoredLog.readConfiguration(groupDir)};
-        // A configuration change takes effect once it is in the log, but the file contains only applied changes.
-        StoredLog.forEach(groupDir, entry -> {
-            if (entry.hasConfigurationEntry() && entry.getIndex() > last[0].getIndex()) {
-                last[0] = entry;
-            }
-        });
-        return last[0];
+    private static LogEntryProto requireConfiguration(Path groupDir) throws IOException {
+        LogEntryProto entry = StoredLog.lastConfiguration(groupDir);
+        if (entry == null) {
+            throw new IOException(
+                    "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
+        }
+        return entry;
     }
 
     /** Rewrites the Raft configuration on disk so that this node is the only voter. Ratis must not be running. */
     static void makeSoleVoter(MetadataSettings settings, Path groupDir) throws IOException {
         SnapshotConfiguration.completeInstall(groupDir);
-        LogEntryProto entry = lastConfigEntry(groupDir);
+        LogEntryProto entry = requireConfiguration(groupDir);
         RaftConfigurationProto config = entry.getConfigurationEntry();
         RaftPeerProto peer = LocalRaftServer.toRaftPeer(settings.localVoter()).getRaftPeerProto();
         if (config.getOldPeersCount() == 0

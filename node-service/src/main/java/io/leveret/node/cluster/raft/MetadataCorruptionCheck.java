@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class MetadataCorruptionCheck {
      */
     static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
         Path groupDir = settings.groupDirectory(settings.readState().generation());
-        String corruption = Files.isDirectory(groupDir) ? findCorruption(groupDir) : null;
+        String corruption = FileTree.isDirectory(groupDir) ? findCorruption(groupDir) : null;
         if (corruption == null) {
             return;
         }

@@ -32,6 +32,11 @@ public final class MetadataDirectory {
         return !listGroups(dir).isEmpty();
     }
 
+    /** Whether a Raft group has neither a log entry nor a snapshot, as while its cluster is forming. */
+    public static boolean isEmptyLog(Path groupDir) throws IOException {
+        return StoredLog.lastEntry(groupDir) == null;
+    }
+
     static List<Path> listGroups(Path dir) throws IOException {
         List<Path> groups = new ArrayList<>();
         for (Path path : StoredLog.list(dir)) {

@@ -79,7 +79,10 @@ final class RaftAdminClient implements AutoCloseable {
         // The group id of generation 0 is derived from the secret, and authenticates the call. See RaftAuthInterceptor.
         RaftClientReply reply =
                 call(new GroupListRequest(clientId, peer, groupIdOf.apply(0), callIds.incrementAndGet()));
-        return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
+        if (reply instanceof GroupListReply list && reply.getException() == null) {
+            return list.getGroupIds();
+        }
+        throw new IOException("request to " + peer + " for its Raft groups failed", reply.getException());
     }
 
     /** Returns the higher of the peer's cluster generation and the given generation. */

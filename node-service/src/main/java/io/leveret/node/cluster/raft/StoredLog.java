@@ -7,6 +7,7 @@ import io.leveret.node.cluster.metadata.CommandCodec;
 import io.leveret.node.cluster.metadata.FormatVersionCheck;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.SnapshotCodec;
+import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,14 +16,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
@@ -69,14 +73,17 @@ final class StoredLog {
 
     /** Visits the entries, oldest first. If a file is corrupt, the exception names it. */
     static void forEach(Path groupDir, Consumer<LogEntryProto> visitor) throws IOException {
-        List<LogSegmentPath> segments = list(segmentDirectory(groupDir)).stream()
+        for (LogSegmentPath segment : segments(groupDir)) {
+            forEach(segment, visitor);
+        }
+    }
+
+    private static List<LogSegmentPath> segments(Path groupDir) throws IOException {
+        return list(segmentDirectory(groupDir)).stream()
                 .map(LogSegmentPath::matchLogSegment)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
                 .toList();
-        for (LogSegmentPath segment : segments) {
-            forEach(segment, visitor);
-        }
     }
 
     static void forEach(LogSegmentPath segment, Consumer<LogEntryProto> visitor) throws IOException {
@@ -132,11 +139,43 @@ final class StoredLog {
         return snapshotDir.resolve(CONFIGURATION_FILE);
     }
 
-    /** Returns the voter configuration that the group will start with, before it reads its log. */
-    static LogEntryProto readConfiguration(Path groupDir) throws IOException {
+    /** Returns the voter configuration that the group will start with, or null if no file has one. */
+    static @Nullable LogEntryProto lastConfiguration(Path groupDir) throws IOException {
+        AtomicReference<@Nullable LogEntryProto> last = new AtomicReference<>(readConfiguration(groupDir));
+        // A configuration change takes effect once it is in the log, but the file contains only applied changes.
+        forEach(groupDir, entry -> {
+            LogEntryProto previous = last.get();
+            if (entry.hasConfigurationEntry() && (previous == null || entry.getIndex() > previous.getIndex())) {
+                last.set(entry);
+            }
+        });
+        return last.get();
+    }
+
+    /** Returns the applied voter configuration. Null if its file is missing or corrupt, which Ratis also ignores. */
+    private static @Nullable LogEntryProto readConfiguration(Path groupDir) throws IOException {
         Path staged = stagedConfigurationFile(snapshotDirectory(groupDir));
-        return LogEntryProto.parseFrom(
-                Files.readAllBytes(FileTree.exists(staged) ? staged : configurationFile(groupDir)));
+        Optional<byte[]> bytes = new AtomicFile(FileTree.exists(staged) ? staged : configurationFile(groupDir)).read();
+        try {
+            LogEntryProto entry = LogEntryProto.parseFrom(bytes.orElse(new byte[0]));
+            return entry.hasConfigurationEntry() ? entry : null;
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
+    }
+
+    /** Returns the term and index of the last entry, in the log or a snapshot. Null if the group has neither. */
+    static @Nullable TermIndex lastEntry(Path groupDir) throws IOException {
+        AtomicReference<@Nullable TermIndex> last = new AtomicReference<>();
+        List<LogSegmentPath> segments = segments(groupDir);
+        for (int i = segments.size() - 1; i >= 0 && last.get() == null; i--) {
+            forEach(segments.get(i), entry -> last.set(TermIndex.valueOf(entry)));
+        }
+        TermIndex inLog = last.get();
+        Path snapshot = latestSnapshot(groupDir);
+        return snapshot != null && (inLog == null || inLog.getIndex() < index(snapshot))
+                ? SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile())
+                : inLog;
     }
 
     static Path segmentDirectory(Path groupDir) {

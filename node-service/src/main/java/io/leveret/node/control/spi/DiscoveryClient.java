@@ -18,6 +18,7 @@ import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.PeerControlClient;
+import io.leveret.node.control.http.PeerControlClient.PeerControlResponse;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
@@ -72,33 +73,40 @@ public final class DiscoveryClient {
      * cause of a failure is an {@link IllegalStateException} whose message is meant for operators.
      */
     public CompletableFuture<DiscoveryResponse> discover(String peer) {
-        return discover(peer, "");
+        return get(peer, ProcessOperations.DISCOVER.path(), TIMEOUT_SECONDS)
+                .thenApply(response -> parseResponse(peer, response));
     }
 
-    /** Like {@link #discover}, but {@code peer} relays the request to the given member of its cluster. */
-    public CompletableFuture<DiscoveryResponse> discoverVia(String peer, NodeName member) {
-        return discover(peer, "?of=" + PercentEncoding.encode(member.value()));
+    /**
+     * Like {@link #discover}, but {@code peer} relays the request to the given member of its cluster. Empty if the peer
+     * has no such member, or gets no response from it. Fails if the peer has not tried.
+     */
+    public CompletableFuture<Optional<DiscoveryResponse>> discoverVia(String peer, NodeName member) {
+        String path = ProcessOperations.DISCOVER.path() + "?of=" + PercentEncoding.encode(member.value());
+        // Outlasts the peer's own timeout, so that a frozen member is not taken for a frozen peer.
+        return get(peer, path, 2 * TIMEOUT_SECONDS)
+                .thenApply(response -> response.status() == HttpServletResponse.SC_BAD_REQUEST
+                                || response.status() == HttpServletResponse.SC_NOT_FOUND
+                        ? Optional.empty()
+                        : Optional.of(parseResponse(peer, response)));
     }
 
-    private CompletableFuture<DiscoveryResponse> discover(String peer, String query) {
+    private CompletableFuture<PeerControlResponse> get(String peer, String path, long timeoutSeconds) {
         return CompletableFuture.completedFuture(peer)
-                .thenCompose(address ->
-                        peers.request(address, "GET", ProcessOperations.DISCOVER.path() + query, new byte[0]))
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .handle((response, failure) -> {
-                    if (failure != null) {
-                        throw new IllegalStateException(describeFailure(peer, Causes.unwrap(failure)), failure);
-                    }
-                    return parseResponse(peer, response);
+                .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
+                .orTimeout(timeoutSeconds, TimeUnit.SECONDS)
+                .exceptionally(failure -> {
+                    throw new IllegalStateException(
+                            describeFailure(peer, Causes.unwrap(failure), timeoutSeconds), failure);
                 });
     }
 
-    private static String describeFailure(String peer, Throwable cause) {
+    private static String describeFailure(String peer, Throwable cause, long timeoutSeconds) {
         if (cause instanceof IllegalArgumentException) {
             return Values.invalid("address", peer, "host:port");
         }
         return cause instanceof TimeoutException
-                ? Causes.requestFailed(peer, Duration.ofSeconds(TIMEOUT_SECONDS), cause)
+                ? Causes.requestFailed(peer, Duration.ofSeconds(timeoutSeconds), cause)
                 : Causes.describe(cause);
     }
 
@@ -115,19 +123,23 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** Fetches a peer's {@link MemberControl#peerReport} about this node. Empty if the peer does not respond. */
+    /**
+     * Fetches a peer's {@link MemberControl#peerReport} about this node. Empty if the peer does not respond. Fails like
+     * {@link #discover} if it responds with an error.
+     */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
             String peer, MemberAddress self, String clusterId, boolean isLinearizable) {
         String path = queryPath(ProcessOperations.PEER_REPORT, self, clusterId)
                 + (isLinearizable ? "&linearizable=true" : "");
-        return CompletableFuture.completedFuture(peer)
-                .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenApply(response -> Optional.of(
-                        response.status() == HttpServletResponse.SC_OK
-                                ? Json.convert(Json.parse(response.body()), PeerStartupReport.class)
-                                : PeerStartupReport.placeholder(clusterId)))
-                .exceptionally(failure -> Optional.empty());
+        return get(peer, path, TIMEOUT_SECONDS).handle((response, failure) -> {
+            if (failure != null) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    response.status() == HttpServletResponse.SC_NOT_FOUND
+                            ? PeerStartupReport.placeholder(clusterId)
+                            : Json.convert(requireOk(peer, response), PeerStartupReport.class));
+        });
     }
 
     /** Sends an announcement, unless it is null, and fetches the peer's. Empty if the peer refuses, as 1.2.0 does. */
@@ -158,7 +170,7 @@ public final class DiscoveryClient {
                 + PercentEncoding.encode(self.control());
     }
 
-    private static DiscoveryResponse parseResponse(String peer, PeerControlClient.PeerControlResponse response) {
+    private static JsonNode requireOk(String peer, PeerControlResponse response) {
         if (response.status() == HttpServletResponse.SC_UNAUTHORIZED) {
             throw new IllegalStateException(peer + " refused this node (HTTP 401): the cluster secrets differ, or"
                     + " the clocks are more than a minute apart");
@@ -168,7 +180,11 @@ public final class DiscoveryClient {
             throw new IllegalStateException(peer + " returned HTTP " + response.status() + ": "
                     + json.path("reason").asString("no reason given"));
         }
-        DiscoveryJson body = Json.convert(json, DiscoveryJson.class);
+        return json;
+    }
+
+    private static DiscoveryResponse parseResponse(String peer, PeerControlResponse response) {
+        DiscoveryJson body = Json.convert(requireOk(peer, response), DiscoveryJson.class);
         List<String> unknown = Feature.unknownFlags(Objects.requireNonNullElse(body.features(), List.of()));
         if (!unknown.isEmpty()) {
             throw new IllegalStateException(Feature.unsupportedMessage("the cluster of " + body.node(), unknown));

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.cluster.metadata.MetadataSummary;
 import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.setaside.SetAsideQueue;
 import java.util.List;
@@ -26,6 +27,9 @@ public interface MemberControl {
 
     /** Returns the cluster members as this node sees them. Works even if the broker is not running. */
     KnownMembers knownMembers();
+
+    /** Describes the metadata on this node's disk. Throws if it cannot be read, or the node has a majority. */
+    MetadataSummary metadataSummary();
 
     /** Returns the feature flags that another node must support to join this node's cluster. */
     List<String> requiredFeatures();

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,7 @@ public final class ClusterJoin {
         if (storedRoster().isEmpty()) {
             findInitialCluster();
         }
-        claimDataDirectory();
+        checkNodeName();
     }
 
     public void clearWaitReason() {
@@ -156,31 +157,23 @@ public final class ClusterJoin {
         }
     }
 
-    /**
-     * Records this node as the owner of the data directory. Throws if the directory belongs to another node, or is a
-     * copy of a running node's directory.
-     */
-    public void claimDataDirectory() throws IOException {
-
-        Owner self = new Owner(
-                config.nodeName(),
-                config.clusterInterface() + ":" + config.self().controlPort());
-        if (applyPendingRename(self)) {
+    /** Applies a pending rename, and otherwise throws if the data directory belongs to another node. */
+    public void checkNodeName() throws IOException {
+        if (applyPendingRename(localOwner())) {
             return;
         }
         Owner owner = files.readOwner().orElse(null);
-        Roster roster = storedRoster().orElseThrow();
-        if (owner != null && !owner.node().equals(self.node())) {
-            throw new IOException("the data in " + config.dataDirectory() + " does not belong to " + self.node()
-                    + ", but to " + owner.node() + ". Give the node its former name, or an empty data directory");
+        if (owner != null && !owner.node().equals(config.nodeName())) {
+            throw ComponentSettings.wrongOwner(
+                    config, config.dataDirectory(), owner.node().value());
         }
-        if (self.equals(owner) || !roster.contains(self.node())) {
-            return;
-        }
-        if (owner != null) {
-            checkNoDuplicateNode(roster);
-        }
-        files.store(self);
+    }
+
+    /** This process, in the form in which a data directory records its owner. */
+    Owner localOwner() {
+        return new Owner(
+                config.nodeName(),
+                config.clusterInterface() + ":" + config.self().controlPort());
     }
 
     /** Runs the steps of a node rename that precede opening the metadata store. Returns false if none is pending. */
@@ -227,10 +220,7 @@ public final class ClusterJoin {
         Set<String> addresses = roster.without(rename.from()).members().stream()
                 .map(MemberAddress::control)
                 .collect(Collectors.toSet());
-        for (DiscoveryResponse response : queryPeers(addresses, new ArrayList<>())) {
-            Roster peerRoster = response.cluster()
-                    .filter(other -> other.clusterId().equals(roster.clusterId()))
-                    .orElse(roster);
+        for (Roster peerRoster : awaitPeerRosters(addresses, roster.clusterId())) {
             if (peerRoster.contains(rename.to()) || !peerRoster.contains(rename.from())) {
                 throw new IOException("since rename_cluster_node, the cluster has gained another " + rename.to()
                         + " or has forgotten " + rename.from() + ". Start this node under its former name");
@@ -238,25 +228,44 @@ public final class ClusterJoin {
         }
     }
 
+    /** Fetches the member lists of the given cluster's nodes. Retries until there is one, unless there are no peers. */
+    private List<Roster> awaitPeerRosters(Set<String> addresses, String clusterId) {
+        while (true) {
+            List<String> problems = new ArrayList<>(List.of("the member list of another node"));
+            List<Roster> rosters = queryPeers(addresses, problems).stream()
+                    .flatMap(response -> response.cluster().stream())
+                    .filter(other -> other.clusterId().equals(clusterId))
+                    .toList();
+            if (!rosters.isEmpty() || addresses.isEmpty()) {
+                return rosters;
+            }
+            logAndSleep(problems);
+        }
+    }
+
     /**
-     * Throws if another process is running under this node's name. The probe goes through the other members, because on
+     * Throws if another process is running under this node's name. The probe goes through the given members, because on
      * a cloned machine the host name resolves to the clone.
+     *
+     * @param problems receives the error of each member that could not run the probe
+     * @return whether any member has run it
      */
-    void checkNoDuplicateNode(Roster roster) throws IOException {
+    boolean probeForDuplicate(Set<String> controlAddresses, String clusterId, List<String> problems)
+            throws IOException {
         isCheckingForDuplicate = true;
         try {
-            List<CompletableFuture<Boolean>> responses = roster.without(config.nodeName()).members().stream()
-                    .map(address -> finder.client()
-                            .discoverVia(address.control(), config.nodeName())
-                            .handle((response, failure) -> failure == null
-                                    && response.node().equals(config.nodeName())
-                                    && roster.clusterId().equals(response.clusterId())))
-                    .toList();
-            if (responses.stream().anyMatch(CompletableFuture::join)) {
-                throw new IOException("the data in " + config.dataDirectory() + " is a copy: " + config.nodeName()
-                        + " is already running. Give this node another name and an empty data"
-                        + " directory, or stop the other one permanently");
+            List<Optional<DiscoveryResponse>> results = collect(
+                    controlAddresses, address -> finder.client().discoverVia(address, config.nodeName()), problems);
+            for (Optional<DiscoveryResponse> result : results) {
+                DiscoveryResponse other = result.orElse(null);
+                if (other != null && other.node().equals(config.nodeName()) && clusterId.equals(other.clusterId())) {
+                    throw new IOException("the data in " + config.dataDirectory() + " is a copy: " + config.nodeName()
+                            + " is already running at " + other.controlAddress()
+                            + ". Give this node another name and an empty data directory, or stop the other one"
+                            + " permanently");
+                }
             }
+            return !results.isEmpty();
         } finally {
             isCheckingForDuplicate = false;
         }
@@ -426,10 +435,14 @@ public final class ClusterJoin {
     }
 
     private List<DiscoveryResponse> queryPeers(Set<String> addresses, List<String> problems) {
-        List<DiscoveryResponse> responses = new ArrayList<>();
-        for (CompletableFuture<DiscoveryResponse> future : addresses.stream()
-                .map(address -> finder.client().discover(address))
-                .toList()) {
+        return collect(addresses, address -> finder.client().discover(address), problems);
+    }
+
+    /** Sends a request to all addresses in parallel. Returns the responses, and adds each failure to the problems. */
+    private static <T> List<T> collect(
+            Set<String> addresses, Function<String, CompletableFuture<T>> request, List<String> problems) {
+        List<T> responses = new ArrayList<>();
+        for (CompletableFuture<T> future : addresses.stream().map(request).toList()) {
             try {
                 responses.add(future.join());
             } catch (CompletionException e) {

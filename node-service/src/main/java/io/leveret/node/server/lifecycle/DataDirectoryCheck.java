@@ -1,5 +1,6 @@
 package io.leveret.node.server.lifecycle;
 
+import io.leveret.model.Causes;
 import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
@@ -9,22 +10,24 @@ import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.cluster.progress.ProgressFile;
 import io.leveret.node.cluster.progress.ProgressMark;
 import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.MemberFiles.Owner;
 import io.leveret.node.cluster.raft.MemberState;
+import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.server.lifecycle.DataDirectory.IoCallable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +46,11 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
-    private static final long ROUND_MILLIS = 200;
     /** How long to wait for the remaining peers once enough have responded. */
     private static final long STRAGGLER_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+    /** How long a node that can serve alone waits for a peer that can search for a duplicate of it. */
+    private static final long OPTIONAL_PROBE_TIMEOUT_NANOS =
+            Duration.ofSeconds(5).toNanos();
     /** Shorter than the requester's timeout, so that it gets a response. */
     private static final long QUORUM_READ_TIMEOUT_SECONDS = 3;
 
@@ -86,17 +91,21 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** Like {@link #awaitStart}, for a node that starts only to leave. Returns by the given deadline. */
+    /** Like {@link #awaitStart}, for a node that starts only to leave. Throws if it may not start by the deadline. */
     public void awaitStartForLeave(long deadlineNanos) throws IOException {
-        checkWithPeers(clusterJoin.storedRoster().orElseThrow(), () -> clock.nanoTime() - deadlineNanos >= 0);
+        if (!checkWithPeers(clusterJoin.storedRoster().orElseThrow(), () -> clock.nanoTime() - deadlineNanos >= 0)) {
+            throw new IOException("node " + config.nodeName() + " cannot leave its cluster, and keeps its data: it"
+                    + " waits for " + clusterJoin.waitReason() + ". Start the other nodes, and try again."
+                    + " 'force_reset' deletes the data, even if messages are lost");
+        }
     }
 
     private void resolveClaim(Roster local, Roster otherRoster) throws IOException {
         // A peer needs an election timeout to detect a lost majority, and the reset below cannot be undone.
-        PeerPoller poller = new PeerPoller(otherRoster, /* isLinearizable= */ true);
+        PeerPoller poller = newPoller(otherRoster, /* isLinearizable= */ true);
         while (clusterJoin.files().claimAgainst(local).isPresent()) {
             poller.poll();
-            Optional<PeerStartupReport> servingPeer = poller.responses().values().stream()
+            Optional<PeerStartupReport> servingPeer = poller.reports().values().stream()
                     .filter(report -> report.state() == PeerStartupReport.State.SERVING)
                     .findAny();
             if (servingPeer.isEmpty()) {
@@ -115,45 +124,118 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** Polls the peers until their reports determine whether this node may vote. Returns false if cancelled first. */
-    private boolean checkWithPeers(Roster roster, DataDirectory.IoCallable<Boolean> isCancelled) throws IOException {
+    /** Runs the checks that need other nodes. Returns false if cancelled before they have passed. */
+    private boolean checkWithPeers(Roster roster, IoCallable<Boolean> isCancelled) throws IOException {
         MetadataSettings settings = directoryReset.metadataSettings();
         MemberState state = settings.readState();
         Path log = settings.groupDirectory(state.generation());
-        int voters = roster.members().size() > 1 && state.needsAdmission() ? voterCount(log) : 0;
-        if (voters <= 1) {
-            return true;
+        boolean hasPeers = roster.members().size() > 1;
+        int voters = hasPeers && state.stage() == MemberState.Stage.VOTER
+                ? countVoters(log, roster)
+                : roster.members().size();
+        boolean needsPeers = voters > 1 && state.forcedBootRemovals() == null;
+        PeerPoller poller = newPoller(roster, /* isLinearizable= */ false);
+
+        Owner self = clusterJoin.localOwner();
+        Owner owner = clusterJoin.files().readOwner().orElse(null);
+        if (!self.equals(owner)) {
+            // Without a readable owner, only a directory that has never been used is known not to be a copy.
+            if (hasPeers && (owner != null || state.hasLog() || state.awaitsLog())) {
+                if (!awaitNoDuplicate(poller, roster, needsPeers, isCancelled)) {
+                    return false;
+                }
+                LOG.info(
+                        "this process replaces the one that last used its data, at {}",
+                        owner == null ? "an unknown address" : owner.listener());
+            }
+            clusterJoin.files().store(self);
         }
+        return !needsPeers || !state.needsAdmission() || awaitAdmission(poller, roster, voters, isCancelled);
+    }
+
+    /** Counts the voters in the Raft log. If it does not reveal them, every member may be one. */
+    private static int countVoters(Path log, Roster roster) {
+        try {
+            return ForceBoot.countVoters(log).orElse(roster.members().size());
+        } catch (IOException e) {
+            LOG.warn("cannot read the Raft voters, so this node counts all members: {}", Causes.describe(e));
+            return roster.members().size();
+        }
+    }
+
+    private static boolean isKnownEmpty(Path log) {
+        try {
+            return MetadataDirectory.isEmptyLog(log);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Waits until a member has searched for another process of this node, and throws if it found one. A node that can
+     * serve without its peers waits only briefly, because they may be permanently lost. Returns false if cancelled.
+     */
+    private boolean awaitNoDuplicate(
+            PeerPoller poller, Roster roster, boolean needsPeers, IoCallable<Boolean> isCancelled) throws IOException {
+        long start = clock.nanoTime();
+        while (!isCancelled.run()) {
+            boolean isComplete = poller.poll();
+            long waitedNanos = clock.nanoTime() - start;
+            List<String> problems = new ArrayList<>(
+                    List.of("a member of " + roster.names() + ", to verify that no other process runs as this node"));
+            problems.addAll(poller.errors());
+            Set<String> responders = poller.responders();
+            if (!responders.isEmpty()
+                    && (isComplete || waitedNanos >= STRAGGLER_TIMEOUT_NANOS)
+                    && clusterJoin.probeForDuplicate(responders, roster.clusterId(), problems)) {
+                return true;
+            }
+            if (!needsPeers && (isComplete || waitedNanos >= OPTIONAL_PROBE_TIMEOUT_NANOS)) {
+                LOG.warn("no member can verify that no other process runs as this node. As the only voter, it starts");
+                return true;
+            }
+            clusterJoin.logAndSleep(problems);
+        }
+        return false;
+    }
+
+    /** Polls the peers until their reports determine whether this node may vote. Returns false if cancelled first. */
+    private boolean awaitAdmission(PeerPoller poller, Roster roster, int voters, IoCallable<Boolean> isCancelled)
+            throws IOException {
+        MetadataSettings settings = directoryReset.metadataSettings();
+        int generation = settings.readState().generation();
+        Path log = settings.groupDirectory(generation);
+        // While a cluster is forming, the founders without a log wait for this node's Raft server.
+        boolean isForming = isKnownEmpty(log);
         NodeIdentity identity = NodeIdentity.readLast(config.dataDirectory()).orElse(null);
         ProgressMark progress = identity == null
                 ? ProgressMark.NONE
                 : ProgressFile.read(config.dataDirectory()).localMarkForBoot(identity.boot());
-        PeerPoller poller = new PeerPoller(roster, /* isLinearizable= */ false);
         Long quorumReachedAt = null;
         while (!isCancelled.run()) {
             boolean isComplete = poller.poll();
-            Map<NodeName, PeerStartupReport> responses = poller.responses();
-            VoteEligibility verdict = VoteEligibility.of(responses.values(), state.generation(), progress, voters);
-            for (Map.Entry<NodeName, PeerStartupReport> entry : responses.entrySet()) {
+            Map<NodeName, PeerStartupReport> reports = poller.reports();
+            reports.values().removeIf(report -> !isForming && report.state() == PeerStartupReport.State.EMPTY);
+            VoteEligibility verdict = VoteEligibility.of(reports.values(), generation, progress, voters);
+            for (Map.Entry<NodeName, PeerStartupReport> entry : reports.entrySet()) {
                 if (verdict.isObjection()
-                        && VoteEligibility.fromReport(entry.getValue(), state.generation(), progress) == verdict) {
+                        && VoteEligibility.fromReport(entry.getValue(), generation, progress) == verdict) {
                     if (verdict == VoteEligibility.FORGOTTEN) {
                         throw new NodeRemovedException(entry.getKey().value());
                     }
-                    LOG.warn(
-                            "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
-                            entry.getKey());
-                    clusterJoin.checkNoDuplicateNode(roster);
-                    clusterJoin.files().retireLog(log);
-                    if (identity != null) {
-                        identity.raiseBootAbove(Math.max(
-                                identity.boot(), entry.getValue().seen().boot()));
+                    if (!awaitNoDuplicate(poller, roster, /* needsPeers= */ true, isCancelled)) {
+                        return false;
                     }
+                    retireStaleLog(
+                            log, identity, entry.getKey(), entry.getValue().seen());
                     return true;
                 }
             }
             if (verdict == VoteEligibility.UNDECIDED && !isCalledByOlderRelease) {
-                clusterJoin.logAndSleep(List.of("a majority: " + Majority.of(voters) + " of " + roster.names()));
+                List<String> problems =
+                        new ArrayList<>(List.of("a majority: " + Majority.of(voters) + " of " + roster.names()));
+                problems.addAll(poller.errors());
+                clusterJoin.logAndSleep(problems);
                 continue;
             }
             quorumReachedAt = quorumReachedAt == null ? clock.nanoTime() : quorumReachedAt;
@@ -166,64 +248,20 @@ public final class DataDirectoryCheck {
         return false;
     }
 
-    /** Counts the voters in the Raft log. Returns 0 if it is empty, or corrupt and therefore never used for voting. */
-    private static int voterCount(Path log) {
-        try {
-            return ForceBoot.countVoters(log);
-        } catch (IOException e) {
-            return 0;
+    private void retireStaleLog(Path log, @Nullable NodeIdentity identity, NodeName peer, ProgressMark seen)
+            throws IOException {
+        LOG.warn(
+                "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
+                peer);
+        clusterJoin.files().retireLog(log);
+        if (identity != null) {
+            identity.raiseBootAbove(Math.max(identity.boot(), seen.boot()));
         }
     }
 
-    /** Polls the members of a cluster, with at most one request in flight per member. */
-    private final class PeerPoller {
-        private final Roster roster;
-        private final boolean isLinearizable;
-        private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
-        private final Map<NodeName, PeerStartupReport> responses = new ConcurrentHashMap<>();
-
-        PeerPoller(Roster roster, boolean isLinearizable) {
-            this.roster = roster;
-            this.isLinearizable = isLinearizable;
-        }
-
-        /** Queries all peers once. Returns whether every request completed, successfully or not, within the round. */
-        boolean poll() {
-            roster.members().forEach(address -> query(address.name(), address.control()));
-            callerAddresses.forEach(this::query);
-            return CompletableFuture.allOf(requests.values().toArray(CompletableFuture[]::new))
-                    .thenApply(done -> true)
-                    .completeOnTimeout(false, ROUND_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
-        }
-
-        private void query(NodeName node, String controlAddress) {
-            CompletableFuture<?> previous = requests.get(controlAddress);
-            if (!node.equals(config.nodeName()) && (previous == null || previous.isDone())) {
-                requests.put(
-                        controlAddress,
-                        clusterJoin
-                                .majorityFinder()
-                                .client()
-                                .fetchPeerReport(controlAddress, config.self(), roster.clusterId(), isLinearizable)
-                                .thenAccept(response -> response.ifPresent(report -> onResponse(node, report))));
-            }
-        }
-
-        private void onResponse(NodeName node, PeerStartupReport report) {
-            if (roster.clusterId().equals(report.clusterId()) && report.state() != PeerStartupReport.State.EMPTY) {
-                responses.put(node, report);
-            } else if (report.clusterId() != null
-                    && !roster.clusterId().equals(report.clusterId())
-                    && reportedForeignNodes.add(node)) {
-                LOG.warn("{} belongs to another cluster than this node", node);
-            }
-        }
-
-        /** The responses from nodes that have metadata of this cluster. */
-        Map<NodeName, PeerStartupReport> responses() {
-            return Map.copyOf(responses);
-        }
+    private PeerPoller newPoller(Roster roster, boolean isLinearizable) {
+        return new PeerPoller(
+                clusterJoin.majorityFinder()::client, config.self(), roster, callerAddresses, isLinearizable);
     }
 
     /** Handles a peer's request, and returns whether the broker must stop. See {@code MemberControl.onPeerRequest}. */

@@ -10,6 +10,7 @@ import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.cluster.metadata.MetadataSummary;
 import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MemberState;
@@ -212,6 +213,15 @@ public final class MemberCommands implements MemberControl {
     }
 
     @Override
+    public MetadataSummary metadataSummary() {
+        OpenBroker broker = host.broker();
+        if (broker != null && broker.store().hasMajority()) {
+            throw new IllegalStateException("this node has a majority");
+        }
+        return callUnchecked(() -> ForceBoot.summarize(directoryReset.metadataSettings()));
+    }
+
+    @Override
     public List<String> requiredFeatures() {
         return callUnchecked(new FeatureFile(config.dataDirectory())::read);
     }
@@ -254,7 +264,7 @@ public final class MemberCommands implements MemberControl {
         state.markLeaving();
         try {
             dataDir.runWithLock(() -> {
-                clusterJoin.claimDataDirectory();
+                clusterJoin.checkNodeName();
                 directoryCheck.awaitStartForLeave(deadlineNanos);
             });
         } catch (NodeRemovedException e) {

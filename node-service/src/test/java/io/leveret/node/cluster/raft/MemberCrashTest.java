@@ -283,7 +283,7 @@ class MemberCrashTest {
                 assertThat(state(each).forcedBootRemovals()).containsExactly(GONE);
                 assertThat(state(each).generation()).isEqualTo(state(data).generation() + 1);
                 assertThat(state(each).hasRetiredLog()).isFalse();
-                assertThat(ForceBoot.countVoters(group(each))).isEqualTo(1);
+                assertThat(ForceBoot.countVoters(group(each))).hasValue(1);
             }
         }
     }

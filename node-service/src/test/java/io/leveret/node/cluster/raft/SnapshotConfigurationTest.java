@@ -134,7 +134,7 @@ class SnapshotConfigurationTest extends MetadataStores {
 
         ForceBoot.makeSoleVoter(settings(FOLLOWER), groupDir);
 
-        assertThat(ForceBoot.countVoters(groupDir)).isEqualTo(1);
+        assertThat(ForceBoot.countVoters(groupDir)).hasValue(1);
     }
 
     @Test
@@ -144,7 +144,7 @@ class SnapshotConfigurationTest extends MetadataStores {
         // A node that joins with a snapshot has no earlier configuration.
         Files.delete(StoredLog.configurationFile(groupDir));
 
-        assertThat(ForceBoot.countVoters(groupDir)).isEqualTo(voters.size());
+        assertThat(ForceBoot.countVoters(groupDir)).hasValue(voters.size());
     }
 
     @Test

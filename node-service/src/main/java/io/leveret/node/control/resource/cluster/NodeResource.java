@@ -1,12 +1,12 @@
 package io.leveret.node.control.resource.cluster;
 
-import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.LocalOperations;
 import io.leveret.model.api.PeerOperations;
 import io.leveret.model.api.ProcessOperations;
+import io.leveret.model.view.MemberView;
 import io.leveret.node.cluster.discovery.AddressAnnouncement;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.control.http.Await;
@@ -18,17 +18,18 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.broker.SetAsideResource;
 import io.leveret.node.control.spi.AlarmControl;
 import io.leveret.node.control.spi.DiscoveryClient;
+import io.leveret.node.control.spi.KnownMembers;
 import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.metrics.NodeReport;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Routes that concern only this node: control of its process, and its reports to other nodes. */
@@ -97,12 +98,10 @@ public final class NodeResource {
 
     private HandlerResponse handleDiscovery(ControlRequest request) {
         String member = request.query().get("of");
-        return mapErrors(() -> {
-            DiscoveryResponse local = resources.node().memberControl().discoveryResponse();
-            return HandlerResponse.ok(DiscoveryClient.DiscoveryJson.of(
-                    member == null ? local : discoverMember(member, local.members()),
-                    resources.node().memberControl().requiredFeatures()));
-        });
+        MemberControl control = resources.node().memberControl();
+        return mapErrors(() -> HandlerResponse.ok(DiscoveryClient.DiscoveryJson.of(
+                member == null ? control.discoveryResponse() : discoverMember(member, control.knownMembers()),
+                control.requiredFeatures())));
     }
 
     private HandlerResponse exchangeAddresses(ControlRequest request) {
@@ -110,12 +109,13 @@ public final class NodeResource {
         return HandlerResponse.ok(resources.node().memberControl().exchangeAddresses(announcement));
     }
 
-    private DiscoveryResponse discoverMember(String member, List<MemberAddress> members) {
-        MemberAddress address = members.stream()
-                .filter(known -> known.name().value().equals(member))
+    private DiscoveryResponse discoverMember(String member, KnownMembers known) {
+        String address = Stream.concat(Stream.of(known.self()), known.others().stream())
+                .filter(view -> view.name().equals(member))
                 .findFirst()
+                .map(MemberView::control)
                 .orElseThrow(ControlApiException::notFound);
-        return Await.result(resources.discoveryClient().discover(address.control()));
+        return Await.result(resources.discoveryClient().discover(address));
     }
 
     /** Handles a request in which a peer queries what this node has recorded about that peer's membership. */
