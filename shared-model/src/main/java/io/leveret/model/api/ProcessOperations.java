@@ -18,6 +18,8 @@ public final class ProcessOperations {
     public static final Operation<Void> UPDATE_MEMBERS =
             post("node/process/update_cluster_nodes").operatorOnly();
     public static final Operation<Object> MEMBERS = get("node/process/members");
+    public static final Operation<Object> METADATA_SUMMARY =
+            get("node/process/metadata").operatorOnly();
     public static final Operation<Object> ONLY_COPIES = get("node/process/members/{name}/only-copies");
     public static final Operation<Void> FORGET = delete("node/process/members/{name}");
     public static final Operation<Object> DISCOVER = get("node/process/cluster");

@@ -111,6 +111,10 @@ public final class MemberStatus {
                     ? "its data to be read"
                     : roster == null ? "a cluster: " + discoveryReason : discoveryReason;
         }
+        if (store.isWaitingToJoin()) {
+            return "a majority of " + controlAddresses.keySet()
+                    + " without this node, which has no current metadata to vote with";
+        }
         if (roles.equals(RaftRoles.UNKNOWN)) {
             return "the nodes " + controlAddresses.keySet() + ": all to form a cluster, or a majority to let it join";
         }

@@ -17,6 +17,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.progress.PeerStartupReport;
 import io.leveret.node.cluster.progress.ProgressFile;
+import io.leveret.node.cluster.progress.ProgressMark;
 import io.leveret.node.control.spi.MemberControl.ResetMode;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.server.NodeProcess;
@@ -27,12 +28,16 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.util.FileSystemUtils;
 
 /** An operator's accidents with data directories: see docs/operating/recovery.md. */
@@ -170,8 +175,16 @@ class DiskRecoveryTest extends WholeNodesTest {
         a.expectAll("own");
     }
 
-    @Test
-    void aDiskThatWasSetBackDoesNotVoteUntilItHasCaughtUp() throws Exception {
+    /** The state of the file in which Ratis stores the voters. */
+    enum VoterFile {
+        INTACT,
+        MISSING,
+        CORRUPT
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDiskThatWasSetBackDoesNotVoteUntilItHasCaughtUp(VoterFile voterFile) throws Exception {
         startThree();
         a.fill("ha.old");
         Path snapshot = snapshot(a);
@@ -181,12 +194,18 @@ class DiskRecoveryTest extends WholeNodesTest {
         a.kill();
         b.kill();
         restore(a, snapshot);
+        if (voterFile == VoterFile.MISSING) {
+            Files.delete(voterFile(a));
+        } else if (voterFile == VoterFile.CORRUPT) {
+            Files.write(voterFile(a), new byte[] {-1});
+        }
 
         try (LoggedLines log = new LoggedLines()) {
             Future<?> restored = threads.submit(a.revived().process::startBroker);
             Future<?> maintained = threads.submit(c.process::startBroker);
             log.await("c has seen a later state of this node");
             log.await("this node can join when a majority of the cluster runs without it");
+            a.awaitStatus("waits_for\":[\"[b], because [a] cannot vote", "permanently lost, use force_boot on c");
             assertThat(restored).isNotDone();
             b.revived().process.startBroker();
             restored.get();
@@ -195,6 +214,76 @@ class DiskRecoveryTest extends WholeNodesTest {
         awaitCount(a, "ha.new", MESSAGES);
         awaitCount(a, "ha.old", 2 * MESSAGES);
         assertThat(setAside(a)).isEmpty();
+    }
+
+    @Test
+    void aPeerThatRespondsWithAnErrorHasNotAdmittedTheNode() throws Exception {
+        a = new Node("a", Map.of());
+        b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
+        atOnce(NodeProcess::startBroker, a, b);
+        a.awaitMembers("a", "b");
+        atOnce(NodeProcess::stopBroker, a, b);
+        Path progress = b.data().resolve("metadata/progress");
+        Path saved = Files.move(progress, directory.resolve("progress"));
+        Files.createDirectory(progress);
+
+        Future<?> start = threads.submit(a.process::startBroker);
+        a.awaitStatus("a majority: 2 of [a, b]; " + b.address.control() + " returned HTTP 400");
+        assertThat(a.process.memberControl().knownMembers().self().boot())
+                .as("Raft is not open")
+                .isNull();
+
+        Files.move(saved, progress, StandardCopyOption.REPLACE_EXISTING);
+        b.process.startBroker();
+        start.get();
+    }
+
+    @Test
+    void afterAllDisksWereRestoredTheStatusNamesTheNodeToForce() throws Exception {
+        startThree();
+        Map<Node, Path> snapshots = new HashMap<>();
+        for (Node node : List.of(a, c, b)) {
+            a.fill("ha.before." + node.address.name());
+            for (Node earlier : snapshots.keySet()) {
+                ProgressMark restored =
+                        ProgressFile.read(snapshots.get(earlier)).localMark();
+                await().until(() -> ProgressFile.read(node.data())
+                                .peerMarks()
+                                .getOrDefault(earlier.address.name(), ProgressMark.NONE)
+                                .compareTo(restored)
+                        > 0);
+            }
+            snapshots.put(node, snapshot(node));
+        }
+        nodes.forEach(Node::kill);
+        for (Node node : nodes) {
+            restore(node, snapshots.get(node));
+            node.revived();
+        }
+        Files.delete(voterFile(b));
+        List<Future<?>> starts =
+                List.of(threads.submit(a.process::startBroker), threads.submit(c.process::startBroker));
+        threads.execute(b.process::boot);
+
+        a.awaitStatus("force_boot on b, which has the newest data, because [a, c] cannot vote");
+        assertThat(a.ask("GET", "/members", "").body()).doesNotContain("a majority");
+        b.process.stopBroker();
+        b.process.forceBoot();
+        assertThat(a.ask("GET", "/members", "").body()).contains("start_app").doesNotContain("force_boot");
+        b.process.startBroker();
+        for (Future<?> start : starts) {
+            start.get();
+        }
+        for (String name : List.of("a", "b", "c")) {
+            awaitCount(a, "ha.before." + name, MESSAGES);
+        }
+    }
+
+    private static Path voterFile(Node node) throws IOException {
+        return FileTree.list(node.data()).stream()
+                .filter(path -> path.endsWith("raft-meta.conf"))
+                .findAny()
+                .orElseThrow();
     }
 
     @Test
@@ -353,18 +442,6 @@ class DiskRecoveryTest extends WholeNodesTest {
             a.expectAll("last");
             a.kill();
         }
-    }
-
-    /** The node is idle, so its files are what a snapshot of its disk would have. */
-    private Path snapshot(Node node) {
-        Path copy = directory.resolve("snapshot");
-        await().ignoreExceptions().until(() -> {
-            FileTree.delete(copy);
-            byte[] before = Files.readAllBytes(node.data().resolve("metadata/progress"));
-            FileSystemUtils.copyRecursively(node.data(), copy);
-            return Arrays.equals(before, Files.readAllBytes(node.data().resolve("metadata/progress")));
-        });
-        return copy;
     }
 
     private static void restore(Node node, Path snapshot) throws IOException {

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.cluster;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.ProcessOperations;
 import io.leveret.model.view.MemberView;
+import io.leveret.node.cluster.metadata.MetadataSummary;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.PeerControlClient;
@@ -14,8 +15,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Lists the cluster members and the state each reports. Works without a majority, and with the broker stopped. */
@@ -30,7 +33,11 @@ public final class MemberResource {
 
     public void addTo(Routes routes) {
         routes.add(ProcessOperations.MEMBERS, request -> HandlerResponse.ok(knownMembers()))
-                .add(ClusterOperations.MEMBERS, request -> HandlerResponse.ok(members()));
+                .add(
+                        ProcessOperations.METADATA_SUMMARY,
+                        request -> NodeResource.mapErrors(() -> HandlerResponse.ok(
+                                resources.node().memberControl().metadataSummary())))
+                .add(ClusterOperations.MEMBERS, request -> HandlerResponse.ok(withForceBootAdvice(members())));
     }
 
     private KnownMembers knownMembers() {
@@ -53,6 +60,33 @@ public final class MemberResource {
             }
         }
         return new ArrayList<>(members.values());
+    }
+
+    private List<MemberView> withForceBootAdvice(List<MemberView> members) {
+        if (members.size() == 1 || members.stream().anyMatch(member -> "running".equals(member.state()))) {
+            return members;
+        }
+        Map<String, MetadataSummary> summaries = new ConcurrentHashMap<>();
+        CompletableFuture.allOf(members.stream()
+                        .filter(member -> ForceBootAdvisor.isPresent(member) && member.control() != null)
+                        .map(member -> fetchSummary(String.valueOf(member.control()))
+                                .thenAccept(summary -> summary.ifPresent(found -> summaries.put(member.name(), found))))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+        return ForceBootAdvisor.advise(members, summaries);
+    }
+
+    /** Empty if the member has a majority, runs a release before 1.4.0, or fails to respond. */
+    private CompletableFuture<Optional<MetadataSummary>> fetchSummary(String control) {
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> resources
+                        .peers()
+                        .request(address, "GET", ProcessOperations.METADATA_SUMMARY.path(), new byte[0]))
+                .thenApply(response -> Optional.of(response)
+                        .filter(reply -> reply.status() == HttpServletResponse.SC_OK)
+                        .map(reply -> Json.convert(Json.parse(reply.body()), MetadataSummary.class)))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> Optional.empty());
     }
 
     /** Queries a member. The future never fails: on an error, the member is reported as unreachable. */
