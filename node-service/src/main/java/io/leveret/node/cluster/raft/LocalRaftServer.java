@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
@@ -39,7 +40,6 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -137,24 +137,20 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return params;
     }
 
-    private Object onRequest(Object request) {
+    private boolean onRequest(Object request, Consumer<Object> ratis) {
         if (request instanceof SetConfigurationRequestProto change && isOwnGroup(change.getRpcRequest())) {
             // The Raft leader contacts a joining node before the log contains its address.
             addressUpdater.update(ProtoUtils.toRaftPeers(change.getPeersList()));
         } else if (request instanceof InstallSnapshotRequestProto snapshot && isOwnGroup(snapshot.getServerRequest())) {
-            // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry.
-            // Advancing the commit index to the snapshot's end makes it decline. This is safe, as a snapshot is always
-            // committed.
             RaftServer.Division division = division();
-            if (division != null) {
-                FollowerCommitAdvancer.commit(
-                        division, TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex()));
-                if (division.getStateMachine() instanceof MetadataStateMachine stateMachine) {
-                    return stateMachine.snapshotConfiguration().extract(division, snapshot);
-                }
+            if (division == null) {
+                return false;
+            } else if (division.getStateMachine() instanceof MetadataStateMachine stateMachine) {
+                return stateMachine.receiveSnapshotChunk(division, snapshot, ratis);
             }
         }
-        return request;
+        ratis.accept(request);
+        return true;
     }
 
     private boolean isOwnGroup(RaftRpcRequestProto request) {
@@ -442,6 +438,10 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
             rpc.close();
         } finally {
             shutdownFilter.rejectNewConnections();
+            RaftServer.Division division = division();
+            if (division != null) {
+                RatisInternals.stopCacheEviction(division);
+            }
             server.close();
         }
     }

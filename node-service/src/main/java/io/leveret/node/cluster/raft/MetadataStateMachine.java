@@ -12,13 +12,11 @@ import io.leveret.node.cluster.metadata.ProposalId;
 import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FaultHandler;
-import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.Interruption;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +24,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -40,6 +40,7 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -81,7 +82,17 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    /** Keeps a received snapshot from replacing the directory while the apply thread writes to it. */
+    private final Object snapshotDirLock = new Object();
+
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage() {
+        @Override
+        public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+            synchronized (snapshotDirLock) {
+                super.cleanupOldSnapshots(policy);
+            }
+        }
+    };
     private final SnapshotConfiguration snapshotConfiguration = new SnapshotConfiguration();
     private final Listener listener;
     private final FaultHandler faultHandler;
@@ -94,10 +105,6 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.faultHandler = faultHandler;
     }
 
-    SnapshotConfiguration snapshotConfiguration() {
-        return snapshotConfiguration;
-    }
-
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         // Ratis needs this life cycle transition, or every later snapshot installation fails.
@@ -105,9 +112,9 @@ final class MetadataStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, groupId, raftStorage);
-                            removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
+
                             storageDir = raftStorage.getStorageDir();
-                            restoreDigests(raftStorage.getStorageDir().getStateMachineDir());
+                            SnapshotRecovery.repair(raftStorage.getStorageDir());
                             storage.init(raftStorage);
                             RaftFsyncs.fsyncBeforeRecovery(raftStorage.getStorageDir());
 
@@ -116,35 +123,10 @@ final class MetadataStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    private static void removeFailedInstalls(File dir) throws IOException {
-        if (!FileTree.isDirectory(dir.toPath())) {
-            return;
-        }
-        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(dir.toPath(), "snapshot-*")) {
-            for (Path path : leftovers) {
-                FileTree.delete(path);
-            }
-        }
-    }
-
-    /**
-     * Recreates missing snapshot digests. If a node stops between writing a snapshot and its digest, Ratis would use an
-     * older snapshot, which the log may no longer reach back to. Recreating is safe, because a snapshot has its own
-     * checksum.
-     */
-    private static void restoreDigests(File dir) {
-        for (File file : Objects.requireNonNullElse(dir.listFiles(), new File[0])) {
-            if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches()
-                    && !MD5FileUtil.getDigestFileForFile(file).exists()) {
-                MD5FileUtil.computeAndSaveMd5ForFile(file);
-            }
-        }
-    }
-
     private void load(File dir) throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         if (snapshot == null) {
-            requireNoSnapshots(dir);
+            SnapshotRecovery.requireNoSnapshots(dir.toPath());
             return;
         }
         hasSnapshot = true;
@@ -160,12 +142,24 @@ final class MetadataStateMachine extends BaseStateMachine {
         listener.onSnapshotLoaded(toPosition(snapshot.getTermIndex()), image);
     }
 
-    /** Throws if snapshot files exist. Ratis ignores unreadable ones, and would start without the older entries. */
-    private static void requireNoSnapshots(File dir) throws IOException {
-        String[] files = dir.list((parent, name) ->
-                SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
-        if (files == null || files.length > 0) {
-            throw new IOException("cannot read the metadata snapshots in " + dir);
+    /**
+     * Passes a chunk of the Raft leader's snapshot to Ratis. Returns false instead unless the previous snapshot has
+     * been loaded, because Ratis would delete it during the load, and never load its successor. May be called from any
+     * thread.
+     */
+    boolean receiveSnapshotChunk(
+            RaftServer.Division division, InstallSnapshotRequestProto request, Consumer<Object> ratis) {
+        synchronized (snapshotDirLock) {
+            if (!RatisInternals.isApplyingEntries(division)) {
+                return false;
+            }
+            // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry.
+            // Advancing the commit index to the snapshot's end makes it decline. This is safe, as a snapshot is always
+            // committed.
+            FollowerCommitAdvancer.commit(
+                    division, TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
+            ratis.accept(snapshotConfiguration.extract(division, request));
+            return true;
         }
     }
 
@@ -187,10 +181,14 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        SnapshotConfiguration.completeInstall(
-                Objects.requireNonNull(storageDir).getRoot().toPath());
-        File dir = storage.getSnapshotFile(0, 0).getParentFile();
-        load(dir);
+        RaftStorageDirectory dir = Objects.requireNonNull(storageDir);
+        try {
+            SnapshotConfiguration.completeInstall(dir.getRoot().toPath());
+            load(dir.getStateMachineDir());
+        } catch (IOException e) {
+            faultHandler.onFatalError("cannot load the metadata snapshot from the Raft leader", e);
+            throw e;
+        }
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -204,6 +202,13 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() throws IOException {
+        synchronized (snapshotDirLock) {
+            // While paused, the directory already holds a later snapshot from the Raft leader.
+            return getLifeCycleState() == LifeCycle.State.PAUSED ? RaftLog.INVALID_LOG_INDEX : writeSnapshot();
+        }
+    }
+
+    private long writeSnapshot() throws IOException {
         TermIndex applied = getLastAppliedTermIndex();
         if (applied == null || applied.getIndex() < 0) {
             return RaftLog.INVALID_LOG_INDEX;

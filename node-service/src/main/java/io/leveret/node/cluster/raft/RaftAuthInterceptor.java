@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.raft;
 
 import java.security.MessageDigest;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -24,12 +24,16 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * @param onResponse runs for each response from this node, which may acknowledge that an entry is on disk
  * @param beforePromise runs before a response that grants a vote or acknowledges a snapshot; an exception withholds the
  *     response
- * @param onRequest sees each request first, must check its group id, and returns the request of that type for Ratis
+ * @param onRequest sees each request first, and must check its group id
  */
-record RaftAuthInterceptor(
-        RaftGroupId password, Runnable onResponse, Runnable beforePromise, UnaryOperator<Object> onRequest)
+record RaftAuthInterceptor(RaftGroupId password, Runnable onResponse, Runnable beforePromise, RequestHandler onRequest)
         implements ServerInterceptor {
     static final String REFUSAL_MESSAGE = "not a node of this cluster";
+
+    interface RequestHandler {
+        /** Passes the request, or another of its type, to Ratis. Returns false instead if the caller must retry. */
+        boolean handle(Object request, Consumer<Object> ratis);
+    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -48,15 +52,21 @@ record RaftAuthInterceptor(
             private boolean isRefused;
 
             @Override
+            @SuppressWarnings("unchecked") // onRequest preserves the type
             public void onMessage(Q message) {
-                if (isAllowed(message)) {
-                    @SuppressWarnings("unchecked") // onRequest preserves the type
-                    Q request = (Q) onRequest.apply(message);
-                    super.onMessage(request);
-                } else if (!isRefused) {
-                    isRefused = true;
-                    call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL_MESSAGE), new Metadata());
+                if (isRefused) {
+                    return;
                 }
+                if (!isAllowed(message)) {
+                    refuse(Status.PERMISSION_DENIED.withDescription(REFUSAL_MESSAGE));
+                } else if (!onRequest.handle(message, request -> super.onMessage((Q) request))) {
+                    refuse(Status.UNAVAILABLE.withDescription("this node is not ready for the request"));
+                }
+            }
+
+            private void refuse(Status status) {
+                isRefused = true;
+                call.close(status, new Metadata());
             }
 
             @Override

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -14,6 +15,8 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.PeerProxyMap;
 
 /**
@@ -39,6 +42,9 @@ final class RatisInternals {
     private static final Method UPDATE_CONFIGURATION =
             findMethod(IMPL + "ServerState", "updateConfiguration", List.class);
     private static final Method WAKE_UPDATER = findMethod(IMPL + "StateMachineUpdater", "notifyUpdater");
+    private static final Field START_COMPLETE = findField(findClass(SERVER_CLASS), "startComplete");
+    private static final Field UPDATER_STATE = findField(findClass(IMPL + "StateMachineUpdater"), "state");
+    private static final Field CACHE_EVICTION = findField(SegmentedRaftLog.class, "cacheEviction");
     private static final Method UPDATE_NEXT_INDEX =
             findMethod(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
     private static final Field PEERS = findField(PeerProxyMap.class, "peers");
@@ -100,6 +106,33 @@ final class RatisInternals {
     }
 
     /**
+     * Whether the apply thread has started, has not stopped, and has no snapshot to load. The state machine cannot
+     * tell, because Ratis finishes a load after {@code reinitialize} has returned. Unnecessary once Ratis queues a
+     * snapshot that arrives during a load.
+     */
+    static boolean isApplyingEntries(RaftServer.Division division) {
+        return hasStarted(division)
+                && readField(UPDATER_STATE, invoke(GET_UPDATER, invoke(GET_STATE, division)))
+                        .toString()
+                        .equals("RUNNING");
+    }
+
+    /**
+     * Stops the thread that evicts log segments from the cache. Closing the log waits for that thread while it holds
+     * the lock that an eviction needs. Unnecessary once Ratis stops the thread before it takes the lock.
+     */
+    static void stopCacheEviction(RaftServer.Division division) {
+        if (hasStarted(division)) {
+            ((AwaitToRun) readField(CACHE_EVICTION, division.getRaftLog())).close();
+        }
+    }
+
+    /** The public state is the same while the log is being opened, and while a node waits to be added to the group. */
+    private static boolean hasStarted(RaftServer.Division division) {
+        return ((AtomicBoolean) readField(START_COMPLETE, division)).get();
+    }
+
+    /**
      * Adopts a configuration entry in memory, and discards later ones. The public API changes the configuration only
      * through the leader. Needed for as long as {@link SnapshotConfiguration} is.
      */
@@ -128,10 +161,17 @@ final class RatisInternals {
         return ((Optional<?>) invoke(DETACH_PROXY, previous)).map(Closeable.class::cast);
     }
 
+    private static Class<?> findClass(String name) {
+        try {
+            return Class.forName(name, false, RaftServer.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException("this release of Ratis has no class " + name, e);
+        }
+    }
+
     private static Method findMethod(String owner, String name, Class<?>... params) {
         try {
-            Method method = Class.forName(owner, false, RaftServer.class.getClassLoader())
-                    .getDeclaredMethod(name, params);
+            Method method = findClass(owner).getDeclaredMethod(name, params);
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {

@@ -62,16 +62,19 @@ final class SnapshotConfiguration {
     }
 
     /**
-     * Moves the configuration of a published snapshot to where Ratis reads it. Must be called on the apply thread, or
-     * while the group is closed. Idempotent.
+     * Moves the configuration of a published snapshot to where Ratis reads it, or deletes it if it is superseded. Must
+     * be called on the apply thread, or while the group is closed. Idempotent.
      */
     static void completeInstall(Path groupDir) throws IOException {
         Path snapshotDir = StoredLog.snapshotDirectory(groupDir);
         Path staged = StoredLog.stagedConfigurationFile(snapshotDir);
-        if (FileTree.exists(staged)) {
-            Files.move(staged, StoredLog.configurationFile(groupDir), StandardCopyOption.ATOMIC_MOVE);
+        Path applied = StoredLog.configurationFile(groupDir);
+        if (StagedConfiguration.isPending(staged, applied)) {
+            Files.move(staged, applied, StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.fsyncDirectory(StoredLog.segmentDirectory(groupDir));
             AtomicFile.fsyncDirectory(snapshotDir);
+        } else {
+            Files.deleteIfExists(staged);
         }
     }
 }

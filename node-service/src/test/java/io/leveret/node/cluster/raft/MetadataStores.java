@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts metadata stores that form one Raft group, each in a directory of its own. */
@@ -58,6 +59,9 @@ abstract class MetadataStores {
     }
 
     @AfterEach
+    @Timeout(
+            value = 60,
+            threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // Ratis waits forever for a stuck apply thread
     void closeAll() throws IOException {
         for (RatisMetadataStore store : stores.values()) {
             store.close();

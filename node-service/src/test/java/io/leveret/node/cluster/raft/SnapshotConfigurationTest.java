@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.SnapshotCodec;
 import io.leveret.node.cluster.raft.MemberState.JoinState;
@@ -15,9 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -30,11 +35,16 @@ import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.StringUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +62,8 @@ class SnapshotConfigurationTest extends MetadataStores {
     private static final long LAST_INDEX = 200;
     private static final long SNAPSHOT_INDEX = 1_000;
     private static final long CONFIGURATION_INDEX = 900;
+    private static final long LATER_SNAPSHOT_INDEX = 2_000;
+    private static final long LATER_CONFIGURATION_INDEX = 1_900;
 
     private final Logger storageLogger = (Logger) LoggerFactory.getLogger(RaftStorage.class);
     private final ListAppender<ILoggingEvent> storageErrors = new ListAppender<>();
@@ -158,6 +170,102 @@ class SnapshotConfigurationTest extends MetadataStores {
         assertThat(storedConfiguration()).isEqualTo(configurationEntry(CONFIGURATION_INDEX));
     }
 
+    @Test
+    void snapshotThatArrivesDuringALoadIsLoadedToo() throws Exception {
+        CompletableFuture<Boolean> loading = new CompletableFuture<>();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        stores.get(FOLLOWER).addListener((ClusterDelta delta, ClusterImage image) -> {
+            if (follower.getInfo().getLastAppliedIndex() == SNAPSHOT_INDEX) {
+                loading.complete(true);
+                resumed.join();
+            }
+        });
+        try {
+            sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX);
+            get(loading);
+            trySendSnapshot(TERM, LATER_SNAPSHOT_INDEX, LATER_CONFIGURATION_INDEX, 1);
+        } finally {
+            resumed.complete(true);
+        }
+        sendSnapshot(TERM, LATER_SNAPSHOT_INDEX, LATER_CONFIGURATION_INDEX);
+
+        await().until(() -> follower.getInfo().getLastAppliedIndex() == LATER_SNAPSHOT_INDEX);
+        assertThat(storedConfiguration()).isEqualTo(configurationEntry(LATER_CONFIGURATION_INDEX));
+    }
+
+    @Test
+    void receivedSnapshotWaitsForTheFollowersOwn() throws Exception {
+        StateMachine stateMachine = follower.getStateMachine();
+        AtomicBoolean isDone = new AtomicBoolean();
+        FutureTask<Boolean> writer = new FutureTask<>(() -> {
+            while (!isDone.get()) {
+                stateMachine.takeSnapshot();
+                stateMachine.getStateMachineStorage().cleanupOldSnapshots(new SnapshotRetentionPolicy() {});
+            }
+            return true;
+        });
+        new Thread(writer).start();
+        try {
+            for (long index = SNAPSHOT_INDEX; index < SNAPSHOT_INDEX + 20 && !writer.isDone(); index++) {
+                long expected = index;
+                assertThat(sendSnapshot(TERM, index, CONFIGURATION_INDEX)).isEqualTo(InstallSnapshotResult.SUCCESS);
+                await().until(() -> follower.getInfo().getLastAppliedIndex() == expected);
+            }
+        } finally {
+            isDone.set(true);
+        }
+
+        assertThat(writer.get()).isTrue();
+    }
+
+    @Test
+    void stagedConfigurationThatAnEarlierReleaseIgnoredIsDiscarded() throws Exception {
+        crashBeforeTheSnapshotIsLoaded();
+        Path groupDir = settings(FOLLOWER).logDirectory();
+        // That release has applied the removal of a voter, taken a snapshot, and purged the log.
+        LogEntryProto.Builder later = configurationEntry(LATER_CONFIGURATION_INDEX).toBuilder();
+        later.getConfigurationEntryBuilder().removePeers(2);
+        Files.write(StoredLog.configurationFile(groupDir), later.build().toByteArray());
+        Files.write(
+                StoredLog.snapshotDirectory(groupDir).resolve("snapshot." + TERM + "_" + LATER_SNAPSHOT_INDEX),
+                SnapshotCodec.encode(ClusterImage.EMPTY));
+
+        start(FOLLOWER);
+
+        assertThat(stores.get(FOLLOWER).raft().currentVoters()).hasSize(2);
+
+        assertThat(StoredLog.stagedConfigurationFile(StoredLog.snapshotDirectory(groupDir)))
+                .doesNotExist();
+    }
+
+    @Test
+    void stagedConfigurationReplacesAnUncommittedOneWithAHigherIndex() throws Exception {
+        crashBeforeTheSnapshotIsLoaded();
+        Files.write(
+                StoredLog.configurationFile(settings(FOLLOWER).logDirectory()),
+                configurationEntry(CONFIGURATION_INDEX + 1).toByteArray());
+
+        start(FOLLOWER);
+
+        assertThat(storedConfiguration()).isEqualTo(configurationEntry(CONFIGURATION_INDEX));
+    }
+
+    @Test
+    void restartRestoresTheSnapshotThatWasBeingReplaced() throws Exception {
+        sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX);
+        await().until(() -> follower.getInfo().getLastAppliedIndex() == SNAPSHOT_INDEX);
+        stop(FOLLOWER);
+        // The first of the two renames with which Ratis publishes a snapshot.
+        FileUtils.move(
+                StoredLog.snapshotDirectory(settings(FOLLOWER).logDirectory()).toFile(),
+                ".tmp" + StringUtils.currentDateTime());
+
+        start(FOLLOWER);
+
+        assertThat(stores.get(FOLLOWER).raft().division().getInfo().getLastAppliedIndex())
+                .isEqualTo(SNAPSHOT_INDEX);
+    }
+
     /** Leaves the files of a node that died after publishing a snapshot, while it was applying an older entry. */
     private void crashBeforeTheSnapshotIsLoaded() throws Exception {
         assertThat(sendSnapshot(TERM, SNAPSHOT_INDEX, CONFIGURATION_INDEX)).isEqualTo(InstallSnapshotResult.SUCCESS);
@@ -190,8 +298,31 @@ class SnapshotConfigurationTest extends MetadataStores {
         return sendSnapshot(leaderTerm, snapshotIndex, configurationIndex, 1);
     }
 
-    /** Sends one request per chunk, each with the configuration. Returns the first rejection, or SUCCESS. */
+    /** Retries while the follower is unavailable, as a Raft leader does. */
     private InstallSnapshotResult sendSnapshot(long leaderTerm, long snapshotIndex, long configurationIndex, int chunks)
+            throws Exception {
+        Optional<InstallSnapshotResult> result;
+        do {
+            result = trySendSnapshot(leaderTerm, snapshotIndex, configurationIndex, chunks);
+        } while (result.isEmpty());
+        return result.get();
+    }
+
+    /** Returns empty if the follower is unavailable. */
+    private Optional<InstallSnapshotResult> trySendSnapshot(
+            long leaderTerm, long snapshotIndex, long configurationIndex, int chunks) throws Exception {
+        try {
+            return Optional.of(sendChunks(leaderTerm, snapshotIndex, configurationIndex, chunks));
+        } catch (ExecutionException e) {
+            if (Status.fromThrowable(e).getCode() != Status.Code.UNAVAILABLE) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Sends one request per chunk, each with the configuration. Returns the first rejection, or SUCCESS. */
+    private InstallSnapshotResult sendChunks(long leaderTerm, long snapshotIndex, long configurationIndex, int chunks)
             throws Exception {
         byte[] snapshot = SnapshotCodec.encode(ClusterImage.EMPTY);
         InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder()
