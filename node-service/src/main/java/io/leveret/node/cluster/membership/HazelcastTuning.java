@@ -24,7 +24,8 @@ final class HazelcastTuning {
     private static final String NONEXISTENT_CLASS = "io.leveret.none";
     /**
      * Classes that Hazelcast members send each other in serialised exceptions. A member that cannot deserialise a
-     * retryable exception waits several seconds before taking over from a failed member.
+     * retryable exception waits several seconds before taking over from a failed member. For any other, it logs
+     * an error, and its request times out.
      */
     private static final String[] ALLOWED_RESPONSE_CLASSES = {
         "com.hazelcast.spi.exception.RetryableException",
@@ -35,6 +36,8 @@ final class HazelcastTuning {
         "com.hazelcast.core.HazelcastException",
         "com.hazelcast.core.HazelcastInstanceNotActiveException",
         "com.hazelcast.core.OperationTimeoutException",
+        "com.hazelcast.transaction.TransactionException",
+        "java.lang.IllegalArgumentException",
         "java.lang.IllegalStateException",
         "java.lang.RuntimeException",
         "java.lang.Exception",

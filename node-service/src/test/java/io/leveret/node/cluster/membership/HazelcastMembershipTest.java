@@ -11,6 +11,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
+import com.hazelcast.transaction.TransactionException;
 import io.leveret.model.NodeName;
 import io.leveret.node.LoggedLines;
 import io.leveret.testing.FreePorts;
@@ -137,6 +138,19 @@ class HazelcastMembershipTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             begin(settings("a", 1, taken.getLocalPort(), List.of(), "secret"));
             await().untilAsserted(() -> assertThat(faults).containsExactly("Hazelcast membership failed to start"));
+        }
+    }
+
+    @Test
+    void rejectionsOfOtherMembersAreDeserialised() {
+        InternalSerializationService filtered = new DefaultSerializationServiceBuilder()
+                .setConfig(HazelcastTuning.of(settings("a", 1, 1, List.of(), "secret"))
+                        .getSerializationConfig())
+                .build();
+
+        for (Exception rejection :
+                List.of(new IllegalArgumentException("no member"), new TransactionException("locked"))) {
+            assertThat(filtered.<Exception>toObject(filtered.toData(rejection))).hasSameClassAs(rejection);
         }
     }
 
