@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
 import java.time.Clock;
@@ -44,6 +45,7 @@ public class StatisticsSampler {
     private static final int MAX_POINTS = 200;
 
     private final BrokerQueries queries;
+    private final ConditionLog storeFailure = new ConditionLog(LOG);
     private final StatisticsRepository samples;
     private final Clock clock;
     private final Deque<StatisticsSample.Sample> recent = new ArrayDeque<>();
@@ -138,8 +140,9 @@ public class StatisticsSampler {
         try {
             samples.save(new StatisticsSample(sample));
             samples.deleteOlderThan(sample.takenAt().minus(DB_RETENTION));
+            storeFailure.resolve("Statistics samples are stored again");
         } catch (DataAccessException e) {
-            LOG.warn("Database error: cannot store a statistics sample", e);
+            storeFailure.report("Database error: cannot store a statistics sample", e);
         }
     }
 }

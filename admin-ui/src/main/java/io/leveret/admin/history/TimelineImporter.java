@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.model.api.PeerOperations;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.model.timeline.TimelinePage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +27,8 @@ class TimelineImporter {
     private static final long LOCK_TIMEOUT_SECONDS = 3;
 
     private final BrokerQueries queries;
+    private final ConditionLog pruneFailure = new ConditionLog(LOG);
+    private final ConditionLog copyFailure = new ConditionLog(LOG);
     private final HistoryWriter writer;
     private final ReentrantLock lock = new ReentrantLock();
     private String cursor = "";
@@ -40,8 +43,9 @@ class TimelineImporter {
         catchUp();
         try {
             writer.prune();
+            pruneFailure.resolve("The history is pruned again");
         } catch (DataAccessException | TransactionException e) {
-            LOG.warn("Database error: cannot prune the history: {}", e.toString());
+            pruneFailure.report("Database error: cannot prune the history: {}", e.toString());
         }
     }
 
@@ -57,12 +61,13 @@ class TimelineImporter {
         }
         try {
             importPages();
+            copyFailure.resolve("The timeline is copied again");
             return true;
         } catch (BrokerUnavailableException | BrokerRefusedException e) {
             LOG.debug("The timeline cannot be read. Nodes of release 1.0.0 have none", e);
             return false;
         } catch (DataAccessException | TransactionException e) {
-            LOG.warn("Database error: cannot copy the timeline: {}", e.toString());
+            copyFailure.report("Database error: cannot copy the timeline: {}", e.toString());
             return false;
         } finally {
             lock.unlock();

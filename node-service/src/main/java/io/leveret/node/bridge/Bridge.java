@@ -1,6 +1,7 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.Backoff;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs one bridge (a shovel, federation link or migration transfer) on this node, and reconnects it after failures:
@@ -43,13 +43,13 @@ final class Bridge implements BridgeRun.Owner {
     private final BlockingThread thread;
     private final BridgeProgress progress;
     private final Set<String> loggedWarnings = new HashSet<>();
+    private final ConditionLog failureLog = new ConditionLog(LOG);
     /** The current connection attempt or session, or null if there is none. Written only by the bridge's thread. */
     private volatile @Nullable BridgeRun run;
 
     private @Nullable Cancellable reconnectTimer;
     private boolean isStopped;
     private int failureStreak;
-    private @Nullable String lastReason;
 
     private final Runnable consumersGoneCallback = this::recheckDemand;
 
@@ -149,7 +149,7 @@ final class Bridge implements BridgeRun.Owner {
         run = newRun;
         try {
             newRun.open();
-            lastReason = null;
+            failureLog.reset();
             newRun.checkComplete();
         } catch (BridgeException e) {
             onRunFailed(newRun, String.valueOf(e.getMessage()));
@@ -205,8 +205,7 @@ final class Bridge implements BridgeRun.Owner {
             return;
         }
         failureStreak = failedRun.hasTransferred() ? 1 : failureStreak + 1;
-        boolean isRepeated = reason.equals(lastReason);
-        lastReason = reason;
+
         closeRun();
         progress.markTerminated(reason);
         int baseSeconds = plan.reconnectSeconds();
@@ -218,9 +217,7 @@ final class Bridge implements BridgeRun.Owner {
             return;
         }
         long delaySeconds = Math.max(baseSeconds, new Backoff(baseSeconds, MAX_DELAY_SECONDS).delay(failureStreak - 1));
-        // Log a repeated reason at debug level, because thousands of bridges may retry every minute.
-        LOG.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
-                .log("{} reconnects in {} s: {}", plan.displayName(), delaySeconds, reason);
+        failureLog.report("{} has failed, and will reconnect: {}", plan.displayName(), reason);
         reconnectTimer = timers.schedule(() -> thread.execute(this::open), TimeUnit.SECONDS.toNanos(delaySeconds));
     }
 }

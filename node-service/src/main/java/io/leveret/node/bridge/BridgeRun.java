@@ -1,6 +1,7 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.Backoff;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BridgeEndpoints;
 import io.leveret.node.bridge.plan.BridgeException;
@@ -74,6 +75,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     }
 
     private final Owner owner;
+    private final ConditionLog stallLog = new ConditionLog(LOG);
     private final BridgeContext context;
     private final NodeClock clock;
     private final SerialExecutor timers;
@@ -87,7 +89,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     private volatile @Nullable Transfer transfer;
     private boolean isPaused;
     private volatile boolean isClosed;
-    private @Nullable String loggedStallReason;
+
     /** A warning about the bridge's URIs, shown in its status unless there is a more serious problem. */
     private @Nullable String uriWarning;
 
@@ -348,7 +350,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
                 timers.schedule(() -> submit(ignored -> reportStarvation(sequence)), STARVATION_NANOS);
             } else if (isStarvationReported && !active.isStuck()) {
                 isStarvationReported = false;
-                progress.setStallReason(null);
+                clearStall();
             }
         });
     }
@@ -386,7 +388,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
             if (consecutiveRefusals > 0 && !active.isAwaitingRetry()) {
                 consecutiveRefusals = 0;
                 if (!active.isStuck()) {
-                    progress.setStallReason(null);
+                    clearStall();
                 }
             }
         });
@@ -410,11 +412,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     }
 
     private void reportStall(String reason) {
-        if (!reason.equals(loggedStallReason)) {
-            loggedStallReason = reason;
-            LOG.warn("{} is blocked: {}", plan().displayName(), reason);
-        }
+        stallLog.report("{} is blocked: {}", plan().displayName(), reason);
         progress.setStallReason(reason);
+    }
+
+    private void clearStall() {
+        stallLog.resolve("{} is no longer blocked", plan().displayName());
+        progress.setStallReason(null);
     }
 
     private void recordTransferred(int count) {

@@ -1,6 +1,7 @@
 package io.leveret.node.clients;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.leveret.model.server.ConditionLog;
 import io.netty.channel.Channel;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class AcceptLimit {
 
     private final long maxSockets;
     private final List<Channel> listeners = new ArrayList<>();
+    private final ConditionLog limitReached = new ConditionLog(LOG);
     private long socketCount;
 
     AcceptLimit(long maxSockets) {
@@ -61,10 +63,12 @@ public final class AcceptLimit {
         if (isFull != wasFull) {
             listeners.forEach(channel -> channel.config().setAutoRead(!isFull));
             if (isFull) {
-                LOG.warn(
+                limitReached.report(
                         "file descriptor limit reached with {} client connections: new"
                                 + " connections must wait. Raise the limit (ulimit -n)",
                         socketCount);
+            } else {
+                limitReached.resolve("new client connections are accepted again");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.clients;
 
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.ListenException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -107,6 +108,7 @@ public final class ClientListeners {
 
         private final ServerBootstrap bootstrap;
         private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
+        private final ConditionLog bindFailure = new ConditionLog(LOG);
         private volatile @Nullable Channel channel;
         private volatile boolean hasBindFailed;
         private CompletableFuture<Boolean> lastUpdate = CompletableFuture.completedFuture(true);
@@ -171,6 +173,7 @@ public final class ClientListeners {
             acceptLimit.add(newChannel);
             channel = newChannel;
             hasBindFailed = false;
+            bindFailure.reset();
             LOG.info("listening for {} on port {} again", protocol.names().logName(), bound.getPort());
         }
 
@@ -180,9 +183,7 @@ public final class ClientListeners {
                     bound,
                     cause,
                     "Check that no other process uses the port. The node tries again every second");
-            if (!hasBindFailed) {
-                LOG.warn("{}", error.getMessage());
-            }
+            bindFailure.report("{}", error.getMessage());
             hasBindFailed = true;
             if (isRetryScheduled.compareAndSet(false, true)) {
                 bootstrap.config().group().schedule(this::retry, RETRY_SECONDS, TimeUnit.SECONDS);

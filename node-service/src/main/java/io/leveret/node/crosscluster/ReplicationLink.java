@@ -1,5 +1,6 @@
 package io.leveret.node.crosscluster;
 
+import io.leveret.model.server.ConditionLog;
 import io.leveret.model.view.StandbyView;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.cluster.replication.core.copy.CopyProgress;
@@ -38,6 +39,7 @@ final class ReplicationLink implements VhostTaskManager.Task {
     private final LocalVhost local;
     private final MessagePool.Share memory;
     private final Switchover switchover;
+    private final ConditionLog outage = new ConditionLog(LOG);
     private final BlockingThread thread = new BlockingThread("replication-link", this::onUnexpectedError);
     private volatile LinkStatus status = LinkStatus.NONE;
     private volatile boolean isStopped;
@@ -118,9 +120,7 @@ final class ReplicationLink implements VhostTaskManager.Task {
         releaseMemory();
         VhostReplicator replicator = currentSession.replicator();
         List<CopyProgress> queues = replicator.progress();
-        if (failures > 0) {
-            LOG.info("vhost '{}': the replication link is up", local.name());
-        }
+        outage.resolve("vhost '{}': the replication link is up", local.name());
         failures = 0;
         status = new LinkStatus(
                 replicator.syncedUntilMillis(),
@@ -200,8 +200,8 @@ final class ReplicationLink implements VhostTaskManager.Task {
     }
 
     private void onFailure(String reason) {
-        if (!reason.equals(status.error()) && !isStopped) {
-            LOG.warn("vhost '{}': the replication link is down: {}", local.name(), reason);
+        if (!isStopped) {
+            outage.report("vhost '{}': the replication link is down: {}", local.name(), reason);
         }
         status = status.withError(reason);
         switchover.onLinkFailure(reason);

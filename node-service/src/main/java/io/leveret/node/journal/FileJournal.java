@@ -1,6 +1,7 @@
 package io.leveret.node.journal;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
@@ -19,6 +20,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A journal that is stored in a dedicated directory.
@@ -65,6 +67,8 @@ public final class FileJournal implements Journal {
     private volatile boolean isWriting;
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
+    private final ConditionLog writeDiskFull = new ConditionLog(LOG, Level.ERROR);
+    private final ConditionLog compactionDiskFull = new ConditionLog(LOG, Level.ERROR);
     private volatile boolean isDiskFull;
     private volatile boolean isCompactionOutOfSpace;
     private volatile boolean isFailed;
@@ -204,7 +208,10 @@ public final class FileJournal implements Journal {
         } catch (FsyncFailedException e) {
             return fail(e.getMessage(), e);
         }
-        isDiskFull = false;
+        if (isDiskFull) {
+            isDiskFull = false;
+            writeDiskFull.resolve("the journal is written again");
+        }
         hasJustWritten = true;
         long durable = log.durable();
         for (LongConsumer listener : durableListeners) {
@@ -240,12 +247,10 @@ public final class FileJournal implements Journal {
         if (!DiskFullErrors.isDiskFull(e)) {
             return fail(operation + " failed", e);
         }
-        if (!isDiskFull) {
-            LOG.error(
-                    "disk full while {}: {}. The pending writes are not confirmed, and will be retried. Free disk space",
-                    operation,
-                    Causes.describe(e));
-        }
+        writeDiskFull.report(
+                "disk full while {}: {}. The pending writes are not confirmed, and will be retried. Free disk space",
+                operation,
+                Causes.describe(e));
         isDiskFull = true;
         isCongested.set(true);
         return RETRY_NANOS;
@@ -272,6 +277,7 @@ public final class FileJournal implements Journal {
         try {
             long waitNanos = compaction.step();
             isCompactionOutOfSpace = false;
+            compactionDiskFull.resolve("the journal is compacted again");
             wakeUpIf(writerThread, wasOverfull != compaction.isOverfull());
             return waitNanos;
         } catch (FsyncFailedException e) {
@@ -280,12 +286,10 @@ public final class FileJournal implements Journal {
             if (!DiskFullErrors.isDiskFull(e)) {
                 return fail("compaction failed", e);
             }
-            if (!isCompactionOutOfSpace) {
-                LOG.error(
-                        "disk full while compacting the journal: {}."
-                                + " The write-ahead log grows until a retry succeeds. Free disk space",
-                        Causes.describe(e));
-            }
+            compactionDiskFull.report(
+                    "disk full while compacting the journal: {}."
+                            + " The write-ahead log grows until a retry succeeds. Free disk space",
+                    Causes.describe(e));
             isCompactionOutOfSpace = true;
             return RETRY_NANOS;
         }

@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +43,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     }
 
     private final FileStorage storage;
+    private final ConditionLog ownerWait = new ConditionLog(LOG);
     private final WriteAheadLog log;
     private final AppendBuffer buffer;
     private final JournalSettings settings;
@@ -229,9 +231,8 @@ final class JournalCompaction implements ReclaimJob.Context {
     private long waitForOwners(ReclaimJob currentJob) {
         long waitedNanos = clock.nanoTime() - lastProgressNanos;
         if (waitedNanos > 2 * POLL_INTERVAL_NANOS) {
-            LOG.warn(
-                    "journal compaction has waited {} s for queues to release an old log file (phase {})",
-                    waitedNanos / 1_000_000_000,
+            ownerWait.report(
+                    "journal compaction is waiting for queues to release an old log file (phase {})",
                     currentJob.phase());
         }
         return POLL_INTERVAL_NANOS;
@@ -257,6 +258,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         manifest.commit(file == null ? manifest.reclaimedThrough() : file.sequence);
         isBatchClosed = false;
         currentJob.onCommitted();
+        ownerWait.resolve("journal compaction continues");
         lastProgressNanos = clock.nanoTime();
         return 0;
     }

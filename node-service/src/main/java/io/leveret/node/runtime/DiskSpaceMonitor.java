@@ -1,5 +1,7 @@
 package io.leveret.node.runtime;
 
+import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     }
 
     private final FreeSpaceSource source;
+    private final ConditionLog readFailure = new ConditionLog(LOG);
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile long limitBytes;
     private volatile boolean isLow;
@@ -89,9 +92,10 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         try {
             freeBytes = source.freeBytes();
         } catch (IOException e) {
-            LOG.warn("cannot read the free disk space", e);
+            readFailure.report("cannot read the free disk space: {}", Causes.describe(e));
             return;
         }
+        readFailure.resolve("the free disk space can be read again");
         long limit = limitBytes;
         boolean wasLow = isLow;
         boolean isNowLow = wasLow ? freeBytes < limit + limit / 10 : freeBytes < limit;

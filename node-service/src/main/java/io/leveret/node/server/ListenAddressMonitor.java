@@ -1,5 +1,6 @@
 package io.leveret.node.server;
 
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.config.ListenAddress;
 import io.leveret.node.runtime.ListenException;
 import io.leveret.node.runtime.LocalAddresses;
@@ -15,7 +16,7 @@ final class ListenAddressMonitor {
     private final LocalAddresses addresses = LocalAddresses.ofThisMachine();
     private final ListenAddress address;
     private final Consumer<String> listener;
-    private boolean isLossLogged;
+    private final ConditionLog addressLoss = new ConditionLog(LOG);
 
     /** @param listener moves the ports to a new IP address; called again if it throws {@link ListenException} */
     ListenAddressMonitor(ListenAddress address, Consumer<String> listener) {
@@ -26,15 +27,12 @@ final class ListenAddressMonitor {
     void poll() {
         try {
             addresses.findReplacement(address.host(), address.ip()).ifPresent(listener);
-            isLossLogged = false;
+            addressLoss.resolve("the inter-node ports have an address again");
         } catch (UnknownHostException | ListenException e) {
-            if (!isLossLogged) {
-                LOG.warn(
-                        "this machine has lost the address {} of the inter-node ports, will retry: {}",
-                        address.ip(),
-                        e.getMessage());
-            }
-            isLossLogged = true;
+            addressLoss.report(
+                    "this machine has lost the address {} of the inter-node ports, will retry: {}",
+                    address.ip(),
+                    e.getMessage());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.leveret.node.sharedstorage;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Worker;
@@ -34,6 +35,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final LeaseFiles files;
+    private final ConditionLog renewalFailure = new ConditionLog(LOG);
     private final FileChannel file;
     private final long epoch;
     private final StandbySettings settings;
@@ -142,9 +144,10 @@ public final class Lease implements WriteLease, AutoCloseable {
             LeaseFiles.write(file, toRecord(true));
             checkDurable();
         } catch (IOException e) {
-            LOG.warn("cannot renew the lease on the data directory: {}", Causes.describe(e));
+            renewalFailure.report("cannot renew the lease on the data directory: {}", Causes.describe(e));
             return RETRY_NANOS;
         }
+        renewalFailure.resolve("the lease on the data directory is renewed again");
         renewals++;
         expiresAtNanos = now + leaseNanos;
         nextRenewalNanos = now + leaseNanos / RENEWALS_PER_LEASE;

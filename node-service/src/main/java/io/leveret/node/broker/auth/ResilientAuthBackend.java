@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.model.server.RequestCoalescer;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
@@ -37,6 +38,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     private static final long UNHEALTHY_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final AuthBackend backend;
+    private final ConditionLog outageLog = new ConditionLog(LOG);
     private final NodeClock clock;
     private final SerialExecutor timer;
     private final RequestCoalescer<LoginKey, LoginResult> logins;
@@ -193,9 +195,9 @@ public final class ResilientAuthBackend implements AuthBackend {
         BackendUnavailableException newOutage = error == null ? null : toUnavailable(error);
         if (previous != null && newOutage == null) {
             lastFailure = null;
-            LOG.info("the authentication backend '{}' is available again", name());
-        } else if (previous == null && newOutage != null && !isClosed) {
-            LOG.warn("{}", newOutage.getMessage());
+            outageLog.resolve("the authentication backend '{}' is available again", name());
+        } else if (newOutage != null && !isClosed) {
+            outageLog.report("{}", newOutage.getMessage());
         }
         isProbeSlow = clock.nanoTime() - lastProbeNanos >= TICK_NANOS / 2;
         outage = newOutage;

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.features;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -29,6 +30,7 @@ public final class FeatureFlagManager implements AutoCloseable {
     private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final MetadataStore store;
+    private final ConditionLog saveFailure = new ConditionLog(LOG);
     private final FeatureFile file;
     private final String version;
     private final @Nullable String zone;
@@ -90,11 +92,12 @@ public final class FeatureFlagManager implements AutoCloseable {
             if (!enabled.equals(persistedFlags)) {
                 file.add(enabled);
                 persistedFlags = enabled;
+                saveFailure.reset();
                 LOG.info("enabled feature flags: {}", enabled);
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("cannot save the feature flags, will retry: {}", Causes.describe(e));
+            saveFailure.report("cannot save the feature flags, will retry: {}", Causes.describe(e));
             return false;
         }
     }

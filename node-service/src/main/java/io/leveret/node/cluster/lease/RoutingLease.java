@@ -3,6 +3,7 @@ package io.leveret.node.cluster.lease;
 import static io.leveret.node.cluster.lease.LeaseGrantor.LEASE_NANOS;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.cluster.lease.LeaseGrantor.Grant;
 import io.leveret.node.cluster.peer.PeerResponse;
@@ -50,6 +51,7 @@ final class RoutingLease {
     static final long HEDGE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaseContext context;
+    private final ConditionLog lapse = new ConditionLog(LOG);
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final long maxWaitNanos;
@@ -67,7 +69,6 @@ final class RoutingLease {
     private int renewalsInFlight;
     private boolean isRenewalDue;
     private boolean isReleased;
-    private boolean isLapseLogged;
 
     /** @param maxWaitNanos how long {@link #whenValid} waits before it fails */
     RoutingLease(LeaseContext context, SerialExecutor executor, NodeClock clock, long maxWaitNanos) {
@@ -175,14 +176,12 @@ final class RoutingLease {
     private void onRenewalFinished() {
         renewalsInFlight--;
         notifyWaiters();
-        boolean hasWaiters = !waiters.isEmpty();
-        if (hasWaiters && !isLapseLogged && !isReleased) {
-            isLapseLogged = true;
-            LOG.warn("holding publishes: this node cannot verify with a majority that its definitions are current."
+
+        if (isValid()) {
+            lapse.resolve("this node's definitions are current again, so it resumes routing");
+        } else if (!waiters.isEmpty() && !isReleased) {
+            lapse.report("holding publishes: this node cannot verify with a majority that its definitions are current."
                     + " Check its links with cluster_status");
-        } else if (isLapseLogged && isValid()) {
-            isLapseLogged = false;
-            LOG.info("this node's definitions are current again, so it resumes routing");
         }
         renewIfDue();
     }

@@ -7,6 +7,7 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
 import java.io.Closeable;
@@ -41,6 +42,7 @@ public final class HazelcastMembership implements Membership, Closeable {
 
     private final MembershipSettings settings;
     private final MemberList memberList;
+    private final ConditionLog restarts = new ConditionLog(LOG);
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private volatile CompletableFuture<Boolean> currentWait = new CompletableFuture<>();
     private volatile boolean isClosed;
@@ -69,7 +71,7 @@ public final class HazelcastMembership implements Membership, Closeable {
                 hasRun = true;
                 CompletableFuture<Boolean> pause = newWait();
                 if (!isClosed) {
-                    LOG.warn(
+                    restarts.report(
                             "restarting Hazelcast, because {}. The links between the nodes detect failures meanwhile",
                             reason);
                 }
@@ -105,6 +107,7 @@ public final class HazelcastMembership implements Membership, Closeable {
             }
             return "it could not start: " + e.getMessage();
         }
+        restarts.resolve("Hazelcast is running again");
         try {
             trackMembersUntilShutdown(hazelcast);
         } catch (IllegalStateException e) {

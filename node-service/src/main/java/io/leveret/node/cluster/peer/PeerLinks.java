@@ -2,13 +2,13 @@ package io.leveret.node.cluster.peer;
 
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
-    private static final int MAX_LOGGED_REFUSALS = 1_000;
+    private static final int MAX_FAILING_PEERS = 1_000;
     private static final String REPLACED_REASON = "replaced by a new connection";
 
     private final PeerConfig config;
@@ -31,10 +31,9 @@ final class PeerLinks {
     private final PeerServices services;
     private final NettyPeerLink.Settings settings;
     private final ConcurrentHashMap<NodeName, NettyPeerLink> links = new ConcurrentHashMap<>();
-    /** The last refusal logged for each peer, so that repeated refusals are logged only once. */
-    private final ConcurrentHashMap<String, PeerRefusal> loggedRefusals = new ConcurrentHashMap<>();
+    /** The peers whose handshakes have failed since their last link came up. */
+    private final ConcurrentHashMap<String, ConditionLog> handshakeFailures = new ConcurrentHashMap<>();
 
-    private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final BodyInterner interner = new BodyInterner();
     private final AtomicLong linkCounter = new AtomicLong();
     private volatile BooleanSupplier isChunkingEnabled = () -> false;
@@ -156,8 +155,7 @@ final class PeerLinks {
                 settings,
                 interner,
                 closed -> links.remove(closed.peer(), closed));
-        loggedRefusals.remove(peer.value());
-        loggedTlsFailures.remove(peer.value());
+        handshakeFailures.remove(peer.value());
         NettyPeerLink previous = links.put(peer, link);
         Runnable start = () -> {
             beforeStart.run();
@@ -174,21 +172,22 @@ final class PeerLinks {
         }
     }
 
-    /** Logs a TLS handshake failure. Further failures are not logged until a link to the peer has come up. */
     void onTlsFailure(String peer, Throwable cause) {
-        if (loggedTlsFailures.add(peer)) {
-            LOG.warn("cannot connect to node {}: TLS handshake failed: {}", peer, Causes.describe(cause));
-        }
+        logHandshakeFailure(peer, "TLS handshake failed: " + Causes.describe(cause));
     }
 
     /** Logs a handshake that either side has refused, and notifies the listeners. */
     void onRefused(String peer, PeerRefusal reason) {
-        if (loggedRefusals.size() > MAX_LOGGED_REFUSALS) {
-            loggedRefusals.clear();
-        }
-        if (loggedRefusals.put(peer, reason) != reason) {
-            LOG.warn("cannot connect to node {}: {}", peer, reason.text());
-        }
+        logHandshakeFailure(peer, reason.text());
         services.listeners().forEach(listener -> listener.onConnectionRefused(peer, reason));
+    }
+
+    private void logHandshakeFailure(String peer, String reason) {
+        if (handshakeFailures.size() > MAX_FAILING_PEERS) {
+            handshakeFailures.clear();
+        }
+        handshakeFailures
+                .computeIfAbsent(peer, key -> new ConditionLog(LOG))
+                .report("cannot connect to node {}: {}", peer, reason);
     }
 }

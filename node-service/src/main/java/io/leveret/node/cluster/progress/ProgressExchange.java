@@ -2,6 +2,7 @@ package io.leveret.node.cluster.progress;
 
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.features.FeatureFile;
@@ -57,6 +58,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private static final int MAX_UNCONFIRMED = 64;
 
     private final RatisMetadataStore store;
+    private final ConditionLog saveFailure = new ConditionLog(LOG);
     private final AppliedLog log;
     private final LongSupplier journalPosition;
     private final Path dataDir;
@@ -322,8 +324,10 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private void trySave() {
         try {
             save();
+            saveFailure.resolve("the progress of this node and its peers is saved again");
         } catch (IOException e) {
-            LOG.warn("cannot save the progress of this node and its peers, will retry: {}", Causes.describe(e));
+            saveFailure.report(
+                    "cannot save the progress of this node and its peers, will retry: {}", Causes.describe(e));
         }
     }
 

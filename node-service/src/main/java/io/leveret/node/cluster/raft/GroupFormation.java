@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.raft;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.raft.MemberState.JoinState;
 import io.leveret.node.cluster.raft.MemberState.Stage;
@@ -21,6 +22,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Brings a node into the Raft group. A node that has lost its disk must not vote as if its log had never existed:
@@ -49,6 +51,9 @@ final class GroupFormation {
 
     private final MetadataSettings settings;
     private final MemberFiles files;
+    private final ConditionLog joinFailure = new ConditionLog(LOG, Level.INFO);
+    private final ConditionLog leaveFailure = new ConditionLog(LOG, Level.INFO);
+    private final ConditionLog saveFailure = new ConditionLog(LOG);
     private final LocalRaftServer raft;
     private final Stage initialStage;
     private volatile int generation;
@@ -98,7 +103,10 @@ final class GroupFormation {
                 rejoin();
             }
         } catch (IOException e) {
-            LOG.info("cannot join the Raft group yet, will retry: {}", Causes.describe(e));
+            joinFailure.report("cannot join the Raft group yet, will retry: {}", Causes.describe(e));
+        }
+        if (isGroupStarted && isComplete) {
+            joinFailure.resolve("this node has joined the Raft group");
         }
         return isGroupStarted && isComplete;
     }
@@ -255,7 +263,7 @@ final class GroupFormation {
                 isRecorded = true;
             }
         } catch (IOException e) {
-            LOG.warn("cannot save that this node has joined, will retry: {}", Causes.describe(e));
+            saveFailure.report("cannot save that this node has joined, will retry: {}", Causes.describe(e));
         }
     }
 
@@ -313,7 +321,7 @@ final class GroupFormation {
             }
             return view != null;
         } catch (IOException e) {
-            LOG.info("cannot leave the Raft group yet: {}", Causes.describe(e));
+            leaveFailure.report("cannot leave the Raft group yet: {}", Causes.describe(e));
             return false;
         }
     }

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.replication.context.FailureHistory;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Returns a failed replica to service without restarting the node:
@@ -44,6 +46,7 @@ final class ReplicaRebuild {
     private static final int MAX_RECOVERIES = 5;
 
     private final QueueName name;
+    private final ConditionLog recoveryFailure = new ConditionLog(LOG, Level.ERROR);
     private final long incarnation;
     private final long generation;
     private final ReplicaContext context;
@@ -191,9 +194,10 @@ final class ReplicaRebuild {
                 .thenApply(ignored -> recovery.finish().getOrDefault(generation, new ReplicaState(isDurable)))
                 .whenComplete((state, failure) -> executor.run(() -> {
                     if (failure == null) {
+                        recoveryFailure.reset();
                         callback.accept(state);
                     } else {
-                        LOG.error("cannot recover queue {} from the journal, will retry", name, failure);
+                        recoveryFailure.report("cannot recover queue {} from the journal, will retry", name, failure);
                         executor.schedule(() -> recoverState(executor, isDurable, callback), RECOVERY_RETRY_NANOS);
                     }
                 }));

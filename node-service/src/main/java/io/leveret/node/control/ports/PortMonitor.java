@@ -15,7 +15,7 @@ public final class PortMonitor implements AutoCloseable {
     private static final long UNHEALTHY_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final PortCheck portCheck;
-    private final PortStatusDebouncer debouncer = new PortStatusDebouncer(LOG::warn, LOG::info);
+    private final PortStatusDebouncer debouncer = new PortStatusDebouncer(LOG);
     private final Worker worker;
     private boolean hasStarted;
     private boolean isHealthy;

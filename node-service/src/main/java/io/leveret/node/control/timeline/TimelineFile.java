@@ -1,6 +1,7 @@
 package io.leveret.node.control.timeline;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.Topics;
 import io.leveret.node.control.http.Json;
@@ -34,6 +35,7 @@ final class TimelineFile {
     private static final int CHECKSUM_CHARS = 8;
 
     private final Path path;
+    private final ConditionLog writeFailure = new ConditionLog(LOG);
     private final TimelineLog log;
     private long savedSequence;
     private boolean isCorrupt;
@@ -107,13 +109,10 @@ final class TimelineFile {
             }
             isCorrupt = false;
             isFailing = false;
+            writeFailure.resolve("{} can be written again", path);
         } catch (IOException e) {
-            if (!isFailing) {
-                LOG.warn(
-                        "{} cannot be written, so the timeline is only in memory for now: {}",
-                        path,
-                        Causes.describe(e));
-            }
+            writeFailure.report(
+                    "{} cannot be written, so the timeline is only in memory for now: {}", path, Causes.describe(e));
             isFailing = true;
         }
     }

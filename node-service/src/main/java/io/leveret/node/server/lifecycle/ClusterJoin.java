@@ -2,6 +2,7 @@ package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.discovery.ClusterSearch;
 import io.leveret.node.cluster.discovery.DiscoveryResponse;
 import io.leveret.node.cluster.discovery.Roster;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs peer discovery before the broker starts, and stores the member list. Queries peers and DNS, and passes the
@@ -53,6 +55,7 @@ public final class ClusterJoin {
                     + " alone. See docs/operating/clustering.md for the setting of each peer discovery method";
 
     private final NodeConfig config;
+    private final ConditionLog waitLog = new ConditionLog(LOG, Level.INFO);
     private final MemberFiles files;
     private final MajorityFinder finder;
     private final NodeClock clock;
@@ -459,11 +462,8 @@ public final class ClusterJoin {
 
     /** Logs the reason for waiting, and sleeps briefly. Throws if the broker is being stopped. */
     void logAndSleep(List<String> problems) {
-        String line = String.join("; ", problems);
-        if (!line.equals(waitReason)) {
-            waitReason = line;
-            LOG.info("waiting for other nodes: {}", line);
-        }
+        waitReason = String.join("; ", problems);
+        waitLog.report("waiting for other nodes: {}", waitReason);
         if (isStopRequested.getAsBoolean()) {
             throw new IllegalStateException("the broker was stopped during peer discovery");
         }

@@ -2,6 +2,7 @@ package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -34,6 +35,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Monitors the effects of force_boot while a broker runs: see docs/operating/recovery.md. Two forced sides are never
@@ -56,6 +58,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final int CONTACT_DELAY_CHECKS = 2;
 
     private final RatisMetadataStore store;
+    private final ConditionLog problem = new ConditionLog(LOG, Level.ERROR);
     private final PeerTransport transport;
     private final RecoveredMessageCounts recoveredCounts;
     private final Roster initialRoster;
@@ -75,7 +78,6 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private boolean isFirstCheck = true;
     private boolean hadTwoVoters;
     private long checksWithAbsentMembers;
-    private String lastProblem = "";
 
     public ForceBootMonitor(
             RatisMetadataStore store,
@@ -167,12 +169,9 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 }
                 checkNotSplit();
             }
-            lastProblem = "";
+            problem.reset();
         } catch (IOException e) {
-            if (!lastProblem.equals(e.getMessage())) {
-                lastProblem = String.valueOf(e.getMessage());
-                LOG.error("{}", lastProblem);
-            }
+            problem.report("{}", e.getMessage());
         }
         isFirstCheck = false;
         return CHECK_INTERVAL_NANOS;

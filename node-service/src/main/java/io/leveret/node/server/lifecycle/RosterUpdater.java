@@ -1,6 +1,7 @@
 package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.MetadataListener;
@@ -26,6 +27,7 @@ final class RosterUpdater implements AutoCloseable {
     private final String clusterId;
     private final Consumer<Roster> listener;
     private final Worker worker;
+    private final ConditionLog saveFailure = new ConditionLog(LOG);
     private @Nullable Roster storedRoster;
 
     /**
@@ -62,9 +64,10 @@ final class RosterUpdater implements AutoCloseable {
             try {
                 files.store(roster);
             } catch (IOException e) {
-                LOG.warn("cannot save the member list, will retry: {}", Causes.describe(e));
+                saveFailure.report("cannot save the member list, will retry: {}", Causes.describe(e));
                 return RETRY_NANOS;
             }
+            saveFailure.resolve("the member list is saved again");
             storedRoster = roster;
         }
         return Worker.UNTIL_WOKEN;

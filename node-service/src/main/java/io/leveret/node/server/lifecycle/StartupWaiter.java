@@ -1,5 +1,6 @@
 package io.leveret.node.server.lifecycle;
 
+import io.leveret.model.server.ConditionLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits for a startup step, unless {@code aborted} completes exceptionally. Other nodes may be down for a long time, so
- * it logs a warning once per {@code interval} instead of timing out.
+ * it logs a warning after {@code interval} instead of timing out.
  */
 public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
     private static final Logger LOG = LoggerFactory.getLogger(StartupWaiter.class);
@@ -24,15 +25,14 @@ public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
     public void await(CompletionStage<?> stage, Supplier<String> subject)
             throws InterruptedException, ExecutionException {
         CompletableFuture<?> completion = CompletableFuture.anyOf(aborted, stage.toCompletableFuture());
-        for (long rounds = 1; ; rounds++) {
+        ConditionLog delay = new ConditionLog(LOG);
+        while (true) {
             try {
                 completion.get(interval.toMillis(), TimeUnit.MILLISECONDS);
+                delay.resolve("startup continues");
                 return;
             } catch (TimeoutException e) {
-                LOG.warn(
-                        "startup has waited {} s for {}",
-                        interval.multipliedBy(rounds).toSeconds(),
-                        subject.get());
+                delay.report("startup is waiting for {}", subject.get());
             }
         }
     }

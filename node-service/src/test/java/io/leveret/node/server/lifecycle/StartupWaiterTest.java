@@ -18,7 +18,7 @@ class StartupWaiterTest {
         CompletableFuture<Boolean> stage = new CompletableFuture<>();
         try (LoggedLines log = new LoggedLines()) {
             wait.await(stage, () -> {
-                if (log.has("s for a majority")) {
+                if (log.has("is waiting for a majority")) {
                     stage.complete(true);
                 }
                 return "a majority";

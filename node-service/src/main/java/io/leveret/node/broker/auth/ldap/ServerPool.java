@@ -1,6 +1,7 @@
 package io.leveret.node.broker.auth.ldap;
 
 import io.leveret.model.Causes;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.runtime.WorkerPool;
@@ -241,6 +242,7 @@ final class ServerPool implements AutoCloseable {
     /** One server and its idle connections. Closing a connection does not block, so it is done under the lock. */
     private final class Server {
         private final ServerSettings.Endpoint endpoint;
+        private final ConditionLog outage = new ConditionLog(LOG);
         /** Idle connections, most recently used first. */
         private final Deque<PooledConnection> idle = new ArrayDeque<>();
 
@@ -318,10 +320,10 @@ final class ServerPool implements AutoCloseable {
 
         /** @param reason why the server has failed; null to mark it as healthy */
         synchronized void setFailure(@Nullable String reason) {
-            if (reason != null && !hasFailed) {
-                LOG.warn("LDAP server {} has failed: {}", this, reason);
-            } else if (reason == null && hasFailed) {
-                LOG.info("LDAP server {} responds again", this);
+            if (reason != null) {
+                outage.report("LDAP server {} has failed: {}", this, reason);
+            } else {
+                outage.resolve("LDAP server {} responds again", this);
             }
             hasFailed = reason != null;
         }
