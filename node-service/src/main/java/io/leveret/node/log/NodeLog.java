@@ -11,6 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
 import io.leveret.model.Values;
 import io.leveret.node.runtime.RecentItems;
+import io.leveret.node.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class NodeLog {
     public static void configure(String level, String file) {
         LoggerContext context = root().getLoggerContext();
         context.reset();
-        context.addTurboFilter(new ExpectedExceptionFilter());
+        context.addTurboFilter(new LibraryLogFilter(new SystemClock()));
         // Tomcat uses java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

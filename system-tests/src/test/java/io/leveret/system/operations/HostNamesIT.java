@@ -9,6 +9,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.NamedHost;
+import io.leveret.system.harness.Pause;
 import io.leveret.system.harness.Release;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -85,6 +86,35 @@ class HostNamesIT {
         first.setResolvable(first);
         first.start();
         awaitMessages(first, BATCH);
+    }
+
+    @Test
+    void vanishedMemberIsLoggedOnce() throws Exception {
+        for (NamedHost host : hosts) {
+            host.setResolvable(first, second, third);
+            host.start();
+        }
+        formCluster();
+        List<NamedHost> survivors = List.of(first, second);
+
+        third.close();
+        for (NamedHost host : survivors) {
+            host.setResolvable(first, second);
+        }
+        eventually(() -> assertThat(List.of(first.log(), second.log()))
+                .allMatch(log -> log.contains("cannot resolve the host name")));
+        long lines = (first.log() + second.log()).lines().count();
+        Pause.millis(15_000);
+
+        assertThat((first.log() + second.log()).lines().count() - lines).isLessThan(5);
+        assertThat(first.log() + second.log()).doesNotContain("Failed to resolve name", "Cannot resolve hostname");
+
+        for (NamedHost host : survivors) {
+            host.setResolvable(first, second, third);
+        }
+        int length = first.log().length();
+        third.start();
+        eventually(() -> assertThat(first.log().substring(length)).contains("ports of rabbit@mq3 are reachable again"));
     }
 
     @Test
