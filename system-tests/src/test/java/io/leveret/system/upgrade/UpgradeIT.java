@@ -41,7 +41,7 @@ class UpgradeIT {
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
 
-    private static final List<String> FLAGS_AFTER_1_3 = List.of("holder_release");
+    private static final List<String> FLAGS_AFTER_1_3 = List.of("holder_release", "node_cleanup");
     private static final List<String> FLAGS_AFTER_1_2 = concat(
             FLAGS_AFTER_1_3,
             "atomic_deletion",

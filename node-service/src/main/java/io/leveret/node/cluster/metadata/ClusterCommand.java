@@ -78,6 +78,12 @@ public sealed interface ClusterCommand {
     /** Permanently removes a node that is down, with its replicas. Queues that only this node held are deleted. */
     record ForgetNode(NodeName node) implements ClusterCommand {}
 
+    /**
+     * Like {@link ForgetNode}, but refused if the node or its queues have changed since the proposer checked them: see
+     * {@link ConditionalRemoval}. Requires {@link Feature#NODE_CLEANUP}.
+     */
+    record ForgetUnchanged(NodeName node, long fingerprint) implements ClusterCommand {}
+
     /** Like {@link ForgetNode}, but refused while a mirrored queue needs the node. The node proposes this itself. */
     record LeaveCluster(NodeName node) implements ClusterCommand {}
 

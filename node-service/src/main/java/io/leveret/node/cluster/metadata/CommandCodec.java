@@ -291,6 +291,14 @@ public final class CommandCodec {
                 (out, c) -> out.putText(c.node().value()),
                 in -> new LeaveCluster(readNode(in)));
         register(
+                19,
+                ClusterCommand.ForgetUnchanged.class,
+                (out, c) -> {
+                    out.putText(c.node().value());
+                    out.putFixedLong(c.fingerprint());
+                },
+                in -> new ClusterCommand.ForgetUnchanged(readNode(in), in.getFixedLong()));
+        register(
                 14,
                 RenameNode.class,
                 (out, c) -> {

@@ -63,6 +63,7 @@ final class CommandRules {
             rule(ClusterCommand.DeleteTransientExchanges.class, NodeRules::deleteTransientExchanges),
             rule(SetDraining.class, NodeRules::setDraining),
             rule(ForgetNode.class, NodeRules::forgetNode),
+            rule(ClusterCommand.ForgetUnchanged.class, ConditionalRemoval::apply),
             rule(LeaveCluster.class, NodeRules::leave),
             rule(RenameNode.class, NodeRules::rename),
             rule(PutAddress.class, NodeRules::putAddress),

@@ -195,6 +195,7 @@ class ClusterImageTest {
         all.add(new ClusterCommand.OfFormatOne(vhost("v")));
         all.add(new ClusterCommand.Evict(n("a"), 2, n("z")));
         all.add(new ClusterCommand.Release(List.of(new ClusterCommand.Release.Step(1, 2, 300, true))));
+        all.add(new ClusterCommand.ForgetUnchanged(n("a"), -2));
         all.add(new ClusterCommand.TakeOver(n("a"), 2));
         all.add(new ClusterCommand.DeleteChecked(300, 2, true));
         all.add(new ClusterCommand.DeclareAll(List.of(vhost("v"), vhost("w"))));

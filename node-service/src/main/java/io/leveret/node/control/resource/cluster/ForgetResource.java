@@ -6,6 +6,9 @@ import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.ProcessOperations;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ConditionalRemoval;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.safety.AtRiskQueue;
 import io.leveret.node.control.http.Await;
@@ -67,6 +70,20 @@ public final class ForgetResource {
         rejectIfDataLoss(
                 node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
         MetadataStore store = resources.requireWritable();
+        boolean isForced = "anything".equals(request.query().get("lose"));
+        if (!isForced && new FeatureFlags(image).isEnabled(Feature.NODE_CLEANUP)) {
+            Await.outcome(store.propose(ConditionalRemoval.command(image, node)));
+        } else {
+            forgetUnconditionally(store, image, node);
+        }
+        LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
+        atRisk.forEach(queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
+        // Wait until the node has left the Raft quorum, because the operator may stop another node right away.
+        Await.result(store.whenVoterRemoved(node));
+        return toResponse(atRisk);
+    }
+
+    private static void forgetUnconditionally(MetadataStore store, ClusterImage image, NodeName node) {
         if (image.node(node) == null) {
             // The node never came up, but only known nodes can be removed. Add it as a witness, which gets no queues.
             Await.outcome(
@@ -74,11 +91,6 @@ public final class ForgetResource {
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
         }
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
-        LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
-        atRisk.forEach(queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
-        // Wait until the node has left the Raft quorum, because the operator may stop another node right away.
-        Await.result(store.whenVoterRemoved(node));
-        return toResponse(atRisk);
     }
 
     private List<AtRiskQueue> storedAtRisk(ControlRequest request) {
