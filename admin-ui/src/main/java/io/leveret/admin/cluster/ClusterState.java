@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.FailureTolerance;
 import io.leveret.model.Majority;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.NodeFigures;
@@ -82,7 +83,11 @@ public final class ClusterState {
 
     /** Whether the majority survives the loss of one more node. */
     public boolean hasSpareNode() {
-        return nodes.size() - down.size() - paused.size() > Majority.of(nodes.size());
+        return tolerance().hasSpareNode();
+    }
+
+    public FailureTolerance tolerance() {
+        return new FailureTolerance(nodes.size(), nodes.size() - down.size() - paused.size(), down);
     }
 
     /** Whether no node is down, paused or in alarm, and no link is broken. */

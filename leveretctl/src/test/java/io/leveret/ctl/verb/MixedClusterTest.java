@@ -35,6 +35,24 @@ class MixedClusterTest extends CtlTest {
     }
 
     @Test
+    void theStatusSaysWhenDeadVotersHaveUsedUpTheTolerance() {
+        String members = """
+                200 [{"name":"a","state":"running","raft":"leader"},{"name":"b","state":"running","raft":"voter"},
+                {"name":"c","state":"%s","raft":"voter"},{"name":"d","state":"unreachable","raft":"learner"}]""";
+        answers.put("GET /members", members.formatted("running"));
+        assertThat(run("cluster_status").out()).doesNotContain("Failure tolerance");
+
+        answers.put("GET /members", members.formatted("unreachable"));
+        assertThat(run("cluster_status").out()).contains("""
+                Failure tolerance
+
+                One more failure stops the cluster: it needs 2 of its 3 members, and c is down.
+                Start it. If it is permanently lost, add a node and run:
+                  leveretctl forget_cluster_node c
+                """);
+    }
+
+    @Test
     void aStartingNodeTellsOfTheMembersAndScriptsGoOnWaiting() {
         answers.put("GET /node/process", "200 {\"state\":\"starting\"}");
         answers.put("GET /nodes", "503 {\"reason\":\"the broker on this node is stopped\"}");

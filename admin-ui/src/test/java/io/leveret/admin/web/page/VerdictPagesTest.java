@@ -51,6 +51,21 @@ class VerdictPagesTest extends WithoutBrowserTest {
     }
 
     @Test
+    void theOverviewSaysWhenOneMoreFailureWouldStopTheCluster() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.node(Samples.N2, false),
+                        Samples.node(Samples.N3, true)));
+        logIn("guest", "pw");
+        assertThat(get("/").body())
+                .contains(
+                        "One more failure stops the cluster: it needs 2 of its 3 members",
+                        "<code>leveretctl forget_cluster_node rabbit2@localhost</code>");
+    }
+
+    @Test
     void withoutAMajorityNoPageSaysSafe() throws Exception {
         NODE.shows(
                 "/nodes",
@@ -66,7 +81,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
                     .contains("1 of 3 nodes · paused, no majority")
                     .containsPattern("pill bad\"[^>]*>Node paused<")
                     .contains("Start rabbit1@localhost and rabbit2@localhost.")
-                    .doesNotContain(">Safe<", "Nothing to do");
+                    .doesNotContain(">Safe<", "Nothing to do", "One more failure");
         }
         assertThat(get("/").body()).containsSubsequence("id=\"safety\"", "id=\"totals\"");
         assertThat(get("/nodes/rabbit1@localhost").body())

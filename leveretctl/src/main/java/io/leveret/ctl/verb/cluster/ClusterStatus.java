@@ -200,6 +200,7 @@ final class ClusterStatus {
                                 + ListenerFormatter.text("interface", listener))
                         .collect(joiningLines()));
         printSection("Members", memberLines(members));
+        ToleranceStatus.describe(members).ifPresent(text -> printSection("Failure tolerance", text));
         if (ClockOffsets.skewMillis(clockOffsets().values()) >= ClockOffsets.WARNING_MILLIS) {
             printSection("Clock skew", clockLines());
         }
