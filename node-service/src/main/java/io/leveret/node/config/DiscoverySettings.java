@@ -11,9 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param minFounders the minimum number of nodes needed to form a new cluster
  * @param contacts the control host:port of nodes whose cluster to join; if empty, this node may form a new one
  * @param targetClusterSize the number of members at which the cluster counts as complete, for health checks
+ * @param cleanup what to do about members that are down, and that discovery no longer lists
  */
 public record DiscoverySettings(
-        @Nullable String dnsName, int minFounders, List<String> contacts, int targetClusterSize) {
+        @Nullable String dnsName,
+        int minFounders,
+        List<String> contacts,
+        int targetClusterSize,
+        CleanupSettings cleanup) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";
     private static final String EXPECTED_NODES = "LEVERET_EXPECTED_NODES";
     private static final String TARGET_SIZE = "LEVERET_TARGET_CLUSTER_SIZE";
@@ -36,7 +41,12 @@ public record DiscoverySettings(
         }
         int minFounders = Integer.parseInt(expected);
         long targetSize = NodeLimits.number(env, TARGET_SIZE, minFounders, 0, Long.MAX_VALUE);
-        return new DiscoverySettings(dnsName, minFounders, contacts, (int) Math.min(targetSize, Integer.MAX_VALUE));
+        return new DiscoverySettings(
+                dnsName,
+                minFounders,
+                contacts,
+                (int) Math.min(targetSize, Integer.MAX_VALUE),
+                CleanupSettings.read(env));
     }
 
     /** Whether these settings imply that the cluster has other nodes. */

@@ -38,6 +38,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.server.cleanup.NodeCleanup;
 import io.leveret.node.server.coordination.EarlyFailoverMonitor;
 import io.leveret.node.server.coordination.FailureDetector;
 import io.leveret.node.server.coordination.PartitionHealer;
@@ -360,6 +361,7 @@ final class Broker implements MemberCommands.OpenBroker {
                 .start();
         register(new ConsumerHistoryRecorder(store, components.deps.replicas(), loops.next()))
                 .scheduleRound();
+        register(new NodeCleanup(config, store, majorityFinder::client, clock, faultHandler));
     }
 
     /**
@@ -420,7 +422,11 @@ final class Broker implements MemberCommands.OpenBroker {
         healer.start(placement);
         EarlyFailoverMonitor.start(
                 store, transport, loops.next(), config.failover().leaderSilence());
-        PlacementSyncTrigger.start(store, loops.next(), replicas::synchronise);
+        PlacementSyncTrigger.start(
+                store,
+                loops.next(),
+                replicas::synchronise,
+                config.discovery().cleanup().isForgetting());
     }
 
     /** Leaves the cluster instead of starting (see {@link ClusterLeave#run}). Call {@link #abandon} afterwards. */

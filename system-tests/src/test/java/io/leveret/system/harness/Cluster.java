@@ -320,6 +320,15 @@ public final class Cluster extends BrokerCluster {
         launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node)));
     }
 
+    /** Starts a node whose settings list these nodes, which must include it. */
+    public void launchListing(int node, List<Integer> listed) throws IOException {
+        launch(
+                node,
+                Map.of(
+                        "LEVERET_INITIAL_MEMBERS",
+                        String.join(",", listed.stream().map(this::member).toList())));
+    }
+
     /** Starts a node that joins the other one if its data directory is empty. */
     public void launchJoining(int node, int other) throws IOException {
         String control = host(other) + ":" + controlPort(other);

@@ -49,7 +49,7 @@ class RebalancerTest {
                     PlacementSettings.defaults(Duration.ofSeconds(10)),
                     step -> store.propose(new ClusterCommand.Move(List.of(step))));
             controller.start();
-            PlacementSyncTrigger.start(store, loop, synchronising::add);
+            PlacementSyncTrigger.start(store, loop, synchronising::add, false);
             store.addListener((MetadataListener) (delta, image) -> delta.placements()
                     .forEach(change -> {
                         boolean isRemoval = change.before() != null
