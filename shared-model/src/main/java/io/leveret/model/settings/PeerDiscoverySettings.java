@@ -21,6 +21,9 @@ final class PeerDiscoverySettings {
     private static final String SIZE_KEY = PREFIX + "target_cluster_size_hint";
     private static final String HOSTNAME_KEY = PREFIX + "dns.hostname";
     private static final String NODES_KEY_PREFIX = PREFIX + "classic_config.nodes.";
+    private static final String CLEANUP_INTERVAL_KEY = PREFIX + "node_cleanup.interval";
+    private static final String CLEANUP_WARNING_KEY = PREFIX + "node_cleanup.only_log_warning";
+    private static final String CLEANUP_WARNING_VARIABLE = "LEVERET_NODE_CLEANUP_ONLY_LOG_WARNING";
     private static final Pattern POD_NAME = Pattern.compile("([^@]+@[^.]+-)([0-9]{1,2})((?:\\..*)?)");
     private static final int MAX_NODES = 99;
 
@@ -40,11 +43,30 @@ final class PeerDiscoverySettings {
     void set(Setting setting, Map<String, String> vars) {
         if (setting.key().equals(SIZE_KEY)) {
             vars.put("LEVERET_TARGET_CLUSTER_SIZE", setting.value());
+        } else if (setting.key().equals(CLEANUP_INTERVAL_KEY)) {
+            setIfValid(
+                    setting,
+                    "0*[1-9][0-9]{0,8}",
+                    "a positive number of seconds",
+                    "LEVERET_NODE_CLEANUP_INTERVAL_SECONDS",
+                    vars);
+        } else if (setting.key().equals(CLEANUP_WARNING_KEY)) {
+            setIfValid(setting, "true|false", "true or false", CLEANUP_WARNING_VARIABLE, vars);
         }
         if (setting.key().startsWith(NODES_KEY_PREFIX)) {
             nodes.add(setting.value());
         } else {
             settings.put(setting.key(), setting);
+        }
+    }
+
+    /** Only warns of an invalid value, with which releases before 1.4.0 start. */
+    private void setIfValid(
+            Setting setting, String pattern, String expected, String variable, Map<String, String> vars) {
+        if (setting.value().matches(pattern)) {
+            vars.put(variable, setting.value());
+        } else {
+            report.warn(setting, "no effect, because the value is not " + expected);
         }
     }
 
@@ -86,6 +108,7 @@ final class PeerDiscoverySettings {
                 return List.of();
             }
             case "k8s" -> {
+                disableCleanup(vars);
                 return podMembers(backend, localNode, vars);
             }
             default -> {
@@ -95,6 +118,17 @@ final class PeerDiscoverySettings {
                                 + NODES_KEY_PREFIX + "1 and so on");
                 return List.of();
             }
+        }
+    }
+
+    /** A pod's list is derived from its own name and the size hint, so it may omit pods that exist. */
+    private void disableCleanup(Map<String, String> vars) {
+        Setting setting = settings.get(CLEANUP_WARNING_KEY);
+        if (setting != null && vars.remove(CLEANUP_WARNING_VARIABLE, "false")) {
+            report.warn(
+                    setting,
+                    "no effect, because nodes do not ask Kubernetes which pods exist. A replaced pod rejoins under its"
+                            + " name. Before you scale down, reset the nodes that go, or run forget_cluster_node afterwards");
         }
     }
 

@@ -169,6 +169,9 @@ class SettingsMeaningTest {
                 "connection_max = 10;ranch_connection_max = infinity | LEVERET_CONNECTION_MAX | 10",
                 "cluster_formation.target_cluster_size_hint = 5 | LEVERET_TARGET_CLUSTER_SIZE | 5",
                 "[{rabbit, [{default_user_tags, []}]}]. | LEVERET_DEFAULT_USER_TAGS | none",
+                "cluster_formation.node_cleanup.interval = 10 | LEVERET_NODE_CLEANUP_INTERVAL_SECONDS | 10",
+                "cluster_formation.node_cleanup.only_log_warning = false | LEVERET_NODE_CLEANUP_ONLY_LOG_WARNING | false",
+                "[{rabbit, [{cluster_formation, [{node_cleanup, [{cleanup_only_log_warning, false}]}]}]}]. | LEVERET_NODE_CLEANUP_ONLY_LOG_WARNING | false",
                 "prometheus.tcp.listener = none | LEVERET_METRICS_PORT | none",
                 "[{rabbit, [{default_consumer_prefetch, {false, 250}}]}]. | LEVERET_DEFAULT_CONSUMER_PREFETCH | 250",
                 "[{rabbit, [{default_consumer_prefetch, {true, 9}}]}]. | LEVERET_DEFAULT_CHANNEL_PREFETCH | 9",
@@ -178,6 +181,32 @@ class SettingsMeaningTest {
         write(CONF, lines.replace(';', '\n'));
 
         assertThat(read()).containsEntry(variable, value);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cluster_formation.node_cleanup.interval = 0 | not a positive number",
+                "cluster_formation.node_cleanup.only_log_warning = no | not true or false",
+                "cluster_formation.peer_discovery_backend = k8s;cluster_formation.node_cleanup.only_log_warning = false | forget_cluster_node",
+                "cluster_formation.discovery_retry_limit = 3 | retries until it finds its peers",
+                "cluster_formation.k8s.seed_node = rabbit@other-0 | LEVERET_JOIN",
+                "quorum_queue.initial_cluster_size = 5 | x-quorum-initial-group-size",
+                "[{rabbit, [{quorum_cluster_size, 5}]}]. | x-quorum-initial-group-size",
+                "quorum_queue.continuous_membership_reconciliation.target_group_size = 5 | rabbitmq-queues grow",
+                "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true | is refused",
+                "raft.data_dir = /mnt/fast | LEVERET_DATA",
+                "shovel.topology.predeclared = true | dest-predeclared",
+                "deprecated_features.permit.transient_nonexcl_queues = false | can still use it"
+            })
+    void anIgnoredKeyOnWhichAvailabilityDependsSaysWhatAppliesInstead(String lines, String remark) throws IOException {
+        write(CONF, lines.replace(';', '\n'));
+        environment.put("RABBITMQ_NODENAME", "rabbit@mq-0");
+
+        assertThat(read().keySet()).noneMatch(variable -> variable.contains("NODE_CLEANUP"));
+        assertThat(RabbitMqSettings.read(environment, "mq1").remarks().toString())
+                .contains(remark);
     }
 
     @Test
