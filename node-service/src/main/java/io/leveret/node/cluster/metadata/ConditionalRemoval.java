@@ -58,7 +58,7 @@ public final class ConditionalRemoval {
         return leader != null
                 && !leader.equals(member)
                 && placement.holders().contains(leader)
-                && !placement.isAbandoned(member);
+                && !placement.awaitedForMerge().contains(member);
     }
 
     private static void update(MessageDigest digest, long id, long version) {

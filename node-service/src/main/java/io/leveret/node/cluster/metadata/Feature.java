@@ -108,11 +108,11 @@ public enum Feature {
     /** An older node cannot apply {@link ClusterCommand.DeclareAll}. */
     DECLARATION_BATCHES("Commit consecutive no-wait declarations together"),
 
-    /** An older node cannot apply {@link ClusterCommand.ForgetUnchanged}. */
-    NODE_CLEANUP("Forget members that are down and that peer discovery no longer lists"),
     /** An older node closes the inter-node link when it receives an MQTT request, and does not compact queues. */
     MQTT("Serve MQTT, with replicated wills and retained messages"),
 
+    /** An older node cannot apply {@link ClusterCommand.ForgetUnchanged}. */
+    NODE_CLEANUP("Forget members that are down and that peer discovery no longer lists"),
     /** An older node cannot apply {@link ClusterCommand.Release}, and ends a holder's status when its node restarts. */
     HOLDER_RELEASE("Let a restarted replica lead unless its leader has committed without it");
 
