@@ -143,7 +143,7 @@ final class Faults {
         addMissing();
     }
 
-    /** Causes a rare event that is no failure: a checkpoint, a closed channel, low memory, or a command. */
+    /** Causes a rare event other than a failure: a checkpoint, a closed channel, low memory, or a command. */
     void disturb(SimulatedNode node) {
         SimulatedReplica replica = node.replica;
         if (replica == null) {
