@@ -28,6 +28,15 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
 
     /** Returns the at-risk queues of a node that is down, sorted by name. */
     public static List<AtRiskQueue> of(ClusterImage image, NodeName node) {
+        return of(image, node, /* isCurrent= */ true);
+    }
+
+    /** Like {@link #of}, for the metadata of a stopped node, which has missed whatever the others did afterwards. */
+    public static List<AtRiskQueue> ofStored(ClusterImage image, NodeName node) {
+        return of(image, node, /* isCurrent= */ false);
+    }
+
+    private static List<AtRiskQueue> of(ClusterImage image, NodeName node, boolean isCurrent) {
         SafetyAnalysis safety = new SafetyAnalysis(image);
         Set<QueueName> forcedPromotions =
                 image.apply(image.index() + 1, new ClusterCommand.ForgetNode(node)).delta().promotions().stream()
@@ -44,13 +53,24 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
                 atRisk.add(new AtRiskQueue(
                         placement.queue(),
                         safety.conditionOf(placement).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
-            } else if (replica.mayHaveMissingMessages()
-                    || placement.replicas().stream().noneMatch(other -> !other.equals(replica) && other.isHolder())) {
+            } else if (mayBeOnlyCopy(replica, placement, isCurrent)) {
                 atRisk.add(new AtRiskQueue(placement.queue(), Kind.NOT_IN_SYNC));
             } else if (forcedPromotions.contains(placement.queue())) {
                 atRisk.add(new AtRiskQueue(placement.queue(), Kind.STALE_PROMOTION));
             }
         }
         return atRisk;
+    }
+
+    /**
+     * A holder outside the in-sync set does not replace one inside, because an idle queue keeps it for as long as its
+     * host is dead. In outdated metadata, it may also have been released since.
+     */
+    private static boolean mayBeOnlyCopy(Replica replica, QueuePlacement placement, boolean isCurrent) {
+        boolean needsInSyncCopy = replica.isInSync() || !isCurrent;
+        return (isCurrent ? replica.mayHaveMissingMessages() : replica.isAbandoned())
+                || placement.replicas().stream()
+                        .filter(other -> !other.equals(replica))
+                        .noneMatch(needsInSyncCopy ? Replica::isInSync : Replica::isHolder);
     }
 }

@@ -143,4 +143,22 @@ class HolderRulesTest {
         s.up("b", 4);
         assertThat(s.queue("q").awaitedForMerge()).isEmpty();
     }
+
+    /** Node b has stopped, and so never learns that a has released it. */
+    @Test
+    void aStoppedNodeDoesNotCountItselfAsACopy() {
+        declare("classic", true);
+        s.leave("b", 1);
+        s.leave("c", 1);
+        assertThat(AtRiskQueue.ofStored(s.image, n("a"))).hasSize(1);
+        assertThat(AtRiskQueue.ofStored(s.image, n("c"))).isEmpty();
+    }
+
+    @Test
+    void aHolderThatLeftEarlierDoesNotReplaceTheLastLeader() {
+        declare("classic", true);
+        List.of("b", "c", "a").forEach(node -> s.down(node, 1));
+        assertThat(AtRiskQueue.of(s.image, n("a"))).hasSize(1);
+        assertThat(AtRiskQueue.of(s.image, n("b"))).isEmpty();
+    }
 }

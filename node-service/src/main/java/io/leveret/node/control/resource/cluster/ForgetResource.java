@@ -98,7 +98,7 @@ public final class ForgetResource {
         if (image.node(nodeName(request)) == null) {
             throw ControlApiException.notFound();
         }
-        return AtRiskQueue.of(image, nodeName(request));
+        return AtRiskQueue.ofStored(image, nodeName(request));
     }
 
     /** Removes a node without a majority, while the local broker is stopped. Takes effect at its next start. */
