@@ -36,6 +36,11 @@ final class HolderRelease {
         return inSync.placement().departed().hasEligible() && rules.isEnabled(ProtocolRule.CONFIRM_NEEDS_RELEASE);
     }
 
+    /** Proposes to release the eligible replicas, for a request that succeeds even without the queue's majority. */
+    void releaseEligible() {
+        proposals.proposeRelease(inSync.placement().epoch(), inSync.placement().version(), /* isConfirming= */ true);
+    }
+
     /** Returns whether a release is proposed or deferred, and so needs ticks. */
     boolean isPending() {
         return proposed != null || isDeferring;

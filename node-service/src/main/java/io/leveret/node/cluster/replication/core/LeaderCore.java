@@ -135,6 +135,20 @@ public final class LeaderCore implements QueueLog {
         return log.durable();
     }
 
+    /**
+     * Returns whether a request other than a publish may be acknowledged, because every replica that may lead has its
+     * event on disk. If only eligible replicas stand in the way, proposes to release them.
+     */
+    public boolean tryAcknowledge(MessageId event) {
+        if (event.compareTo(log.durable()) > 0) {
+            return false;
+        } else if (release.blocksConfirms()) {
+            release.releaseEligible();
+            return false;
+        }
+        return true;
+    }
+
     /** Returns whether every event is committed and on disk on all in-sync replicas, as a handover requires. */
     public boolean isQuiescent() {
         return log.committed().equals(state.end()) && log.durable().equals(state.end());

@@ -86,7 +86,7 @@ public final class RestoreHandler {
 
     /** Completes the futures of the restored pages that are now on disk on all in-sync replicas. */
     void endOfBatch() {
-        while (!pending.isEmpty() && pending.element().lastEvent.compareTo(core.durable()) <= 0) {
+        while (!pending.isEmpty() && core.tryAcknowledge(pending.element().lastEvent)) {
             PendingPage page = pending.remove();
             page.future.complete(page.progress);
         }

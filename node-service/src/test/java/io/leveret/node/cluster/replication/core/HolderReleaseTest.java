@@ -94,4 +94,14 @@ class HolderReleaseTest {
         hasty.fsync();
         assertThat(hasty.taken()).contains("ack 1..1");
     }
+
+    @Test
+    void aRestoreOrCopyAlsoWaitsUntilNoReplicaIsEligible() {
+        LeaderFixture it = leader(
+                new LeaderSettings(2, true, true, 2, 1 << 20, 4 << 20, DEADLINE), new Departed(List.of(), true, false));
+        assertThat(it.core.tryAcknowledge(it.state.end())).isFalse();
+        assertThat(it.taken()).containsExactly("release");
+        record(it, Departed.NONE);
+        assertThat(it.core.tryAcknowledge(it.state.end())).isTrue();
+    }
 }

@@ -199,7 +199,7 @@ public final class QueueCopyHandler {
 
     /** Acknowledges the Put requests whose changes are now on disk on all in-sync replicas. */
     public void endOfBatch() {
-        while (!pendingPuts.isEmpty() && pendingPuts.element().lastEvent.compareTo(log.durable()) <= 0) {
+        while (!pendingPuts.isEmpty() && core.tryAcknowledge(pendingPuts.element().lastEvent)) {
             pendingPuts.remove().callback.accept(new QueueCopyResponse.Stored());
         }
     }
