@@ -76,6 +76,14 @@ class ActiveLeaderTest {
     }
 
     @Test
+    void aSwitchoverDoesNotWaitForARedundantReplicaThatIsDown() {
+        lead(QueueMode.PAUSED, new ReplicaSet.Replica(2, 1, false, 2, false, true, true));
+        compare(EARLIER);
+
+        assertThat(stillIn()).isEqualTo(QueueMode.PAUSED);
+    }
+
+    @Test
     void aSwitchoverDoesNotWaitWithoutOne() {
         lead(QueueMode.PAUSED);
         compare(EARLIER);

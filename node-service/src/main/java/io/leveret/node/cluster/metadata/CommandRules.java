@@ -326,7 +326,7 @@ final class CommandRules {
                         && placement.isOpened()
                         && placement.replica(step.node()) != null
                         && !placement.isLedBy(step.node())
-                        && (step.isForced() || placement.abandoned().isEmpty()),
+                        && (step.isForced() || (placement.awaitedForMerge().isEmpty() && !placement.isAbandoned(step.node()))),
                 (placement, step) -> placement.removeReplica(step.node()));
     }
 

@@ -24,7 +24,7 @@ public record Promotion(
         FORCED,
         /** A planned leader move. */
         MOVED,
-        /** No replica is eligible to lead. */
+        /** No replica may lead. */
         NONE
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation identifies the queue; a queue redeclared under the same name gets a new incarnation
  * @param epoch the leader epoch: cluster generation in the upper 16 bits, then a counter
- * @param leader null while no replica is eligible to lead
+ * @param leader null while no replica may lead
  * @param version increases whenever this placement changes, or one of its nodes restarts, goes down or comes back
  * @param isOpened whether the leader of this epoch may commit
  * @param lossyEpoch the epoch in which messages may have been lost; 0 for none
@@ -58,7 +58,7 @@ public record QueuePlacement(
      * was removed. A policy that waits for such a replica would wait forever.
      */
     public boolean isStuckLeaderless() {
-        return leader == null && replicas.stream().noneMatch(replica -> replica.isInSync() || replica.isHolder());
+        return leader == null && replicas.stream().noneMatch(replica -> replica.isInSync() || replica.isHolder() || replica.isEligible());
     }
 
     /** All nodes with a replica, oldest replica first. */
@@ -87,6 +87,13 @@ public record QueuePlacement(
     /** The abandoned replicas that may have stored messages which the leader lacks. */
     public List<NodeName> awaitedForMerge() {
         return nodes(Replica::mayHaveMissingMessages);
+    }
+
+    /** Whether a merge is in progress or awaited. That of a redundant replica is not awaited while its node is down. */
+    public boolean isMerging(ClusterImage image) {
+        return replicas.stream()
+                .anyMatch(replica ->
+                        replica.mayHaveMissingMessages() || (replica.isAbandoned() && image.isLive(replica.node())));
     }
 
     /** Returns a copy in which each replica is replaced by the function's result. */

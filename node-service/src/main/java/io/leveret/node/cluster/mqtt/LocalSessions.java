@@ -146,7 +146,8 @@ final class LocalSessions {
                     opened.completeExceptionally(new BrokerException(
                             BrokerException.Kind.RESOURCE_ERROR,
                             "queue " + MqttQueues.sessions(vhost)
-                                    + " has no room for another client. Raise the nodes' heap"));
+                                    + " has no room for another client. Raise the nodes' heap. If a"
+ + " node has been down since the whole cluster was, start or forget it instead"));
                 } else if (isOwner()) {
                     opened.complete(null);
                 }

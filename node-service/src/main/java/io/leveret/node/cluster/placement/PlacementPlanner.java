@@ -139,13 +139,13 @@ public final class PlacementPlanner {
         if (leader == null || policy == null || !hasLiveUnsyncedMirror(loads, queue)) {
             return false;
         }
-        if (queue.abandoned().isEmpty()) {
+        if (!queue.isMerging(loads.image())) {
             ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
             return move != null && isMoveInProgress(loads, queue, policy, move);
         }
         DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
         return !policy.isSyncAutomatic()
-                && queue.abandoned().stream().allMatch(loads::canHoldQueues)
+                && queue.awaitedForMerge().stream().allMatch(loads::canHoldQueues)
                 && queue.nodes().stream()
                         .anyMatch(node -> loads.canHoldQueues(node)
                                 && !desired.includes(node)
@@ -163,7 +163,7 @@ public final class PlacementPlanner {
         NodeName leader = queue.leader();
         if (leader == null
                 || queue.replica(move.from()) == null
-                || !queue.abandoned().isEmpty()) {
+                || queue.isMerging(loads.image())) {
             return false;
         }
         DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
@@ -264,7 +264,7 @@ public final class PlacementPlanner {
     /** Returns the newest removable replica, or null. All desired replicas must exist, but need not be in sync. */
     private static @Nullable NodeName findRemovable(
             PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
-        if (!queue.abandoned().isEmpty()) {
+        if (queue.isMerging(loads.image())) {
             return null;
         }
         long liveInSync = queue.inSync().stream().filter(loads::canHoldQueues).count();
@@ -274,6 +274,7 @@ public final class PlacementPlanner {
             NodeName node = replicas.get(i).node();
             if (desired.includes(node)
                     || queue.isLedBy(node)
+                    || queue.isAbandoned(node)
                     || desired.awaitedNodes().contains(node)) {
                 continue;
             }

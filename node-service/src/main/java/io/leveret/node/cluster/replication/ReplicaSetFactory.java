@@ -42,7 +42,8 @@ final class ReplicaSetFactory {
                         node.isLive(),
                         replica.generation(),
                         replica.isInSync(),
-                        replica.isAbandoned()));
+                        replica.isAbandoned(),
+                        replica.isRedundant()));
             }
         }
         ClusterNode leader = placement.leader() == null ? null : image.node(placement.leader());

@@ -9,6 +9,8 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -344,5 +346,24 @@ class PlacementPlannerTest {
             added.merge(step.node().value(), 1, Integer::sum);
         }
         assertThat(added).isEqualTo(Map.of("B", 10, "C", 10, "D", 10));
+    }
+
+    @Test
+    void aHostThatStaysDeadAfterAPowerLossKeepsItsReplicaButBlocksNoOtherStep() {
+        scene.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.HOLDER_RELEASE.flag())));
+        scene.policy(exactly(3));
+        scene.declare("q", "ABC");
+        scene.up("B");
+        scene.up("C");
+        scene.down("A");
+        scene.open("q");
+        scene.policy(exactly(1));
+        assertThat(scene.settle("q")).as("while C is being merged").isEmpty();
+
+        scene.merged("q", "C");
+        scene.join("q", "C");
+
+        assertThat(scene.settle("q")).isEqualTo("-C");
+        assertThat(scene.shape("q")).isEqualTo("aB*");
     }
 }

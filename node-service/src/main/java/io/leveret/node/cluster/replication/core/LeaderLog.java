@@ -117,10 +117,11 @@ public final class LeaderLog implements QueueLog {
     /**
      * Returns the replicas left behind by an unclean promotion whose messages have not been merged back yet. The
      * abandoned flag alone is not enough, since it stays set until the replica is synchronised, possibly manually.
+     * Omits redundant replicas whose nodes are down.
      */
     public List<ReplicaSet.Replica> unmergedReplicas() {
         return placement().replicas().stream()
-                .filter(ReplicaSet.Replica::isAbandoned)
+                .filter(replica -> replica.isAbandoned() && (replica.isLive() || !replica.isRedundant()))
                 .filter(replica ->
                         inSync.streamingSessions().stream().noneMatch(session -> session.node() == replica.node()))
                 .toList();

@@ -25,7 +25,12 @@ public record ReplicaSet(
 
     /** One replica and the state of its node. */
     public record Replica(
-            int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned) {}
+            int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned, boolean isRedundant) {
+        /** Creates a replica that is not redundant. */
+        public Replica(int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned) {
+            this(node, boot, isLive, generation, isInSync, isAbandoned, false);
+        }
+    }
 
     /**
      * The replicas outside the in-sync set that may still be promoted without losing messages, until the leader
