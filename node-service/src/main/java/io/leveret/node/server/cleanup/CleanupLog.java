@@ -1,9 +1,9 @@
 package io.leveret.node.server.cleanup;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.server.cleanup.KeepReason.Kind;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -16,19 +16,19 @@ import org.slf4j.event.Level;
  */
 final class CleanupLog {
     private static final Logger LOG = LoggerFactory.getLogger(CleanupLog.class);
-    private static final long REPEAT_NANOS = Duration.ofHours(1).toNanos();
 
-    private record Entry(Kind kind, long loggedAt) {}
+    private record Entry(Kind kind, ConditionLog log) {}
 
     private final Map<NodeName, Entry> entries = new HashMap<>();
 
-    void onKept(NodeName member, KeepReason reason, long now) {
-        Entry last = entries.get(member);
-        if (last == null || last.kind() != reason.kind() || now - last.loggedAt() >= REPEAT_NANOS) {
-            entries.put(member, new Entry(reason.kind(), now));
-            LOG.atLevel(reason.kind().needsOperator() ? Level.WARN : Level.INFO)
-                    .log("node cleanup keeps {}, which is down, because {}", member, reason.text());
+    void onKept(NodeName member, KeepReason reason) {
+        Kind kind = reason.kind();
+        Entry entry = entries.get(member);
+        if (entry == null || entry.kind() != kind) {
+            entry = new Entry(kind, new ConditionLog(LOG, kind.needsOperator() ? Level.WARN : Level.INFO));
+            entries.put(member, entry);
         }
+        entry.log().report("node cleanup keeps {}, which is down, because {}", member, reason.text());
     }
 
     void onForgotten(NodeName member) {

@@ -105,7 +105,7 @@ public final class NodeCleanup implements AutoCloseable {
                     return false;
                 }
             } else if (isForgetting || reason.kind() == Kind.ONLY_LOG_WARNING) {
-                log.onKept(member, reason, clock.nanoTime());
+                log.onKept(member, reason);
             }
         }
         return true;
@@ -127,7 +127,7 @@ public final class NodeCleanup implements AutoCloseable {
         } else if (outcome.requireRefusal().kind() == Outcome.RefusalKind.UNAVAILABLE) {
             KeepReason reason = new KeepReason(
                     Kind.PROPOSAL_FAILED, outcome.requireRefusal().reason());
-            log.onKept(member, reason, clock.nanoTime());
+            log.onKept(member, reason);
         }
         return !outcome.isRefused();
     }
