@@ -326,7 +326,8 @@ final class CommandRules {
                         && placement.isOpened()
                         && placement.replica(step.node()) != null
                         && !placement.isLedBy(step.node())
-                        && (step.isForced() || (placement.awaitedForMerge().isEmpty() && !placement.isAbandoned(step.node()))),
+                        && (step.isForced()
+                                || (placement.awaitedForMerge().isEmpty() && !placement.isAbandoned(step.node()))),
                 (placement, step) -> placement.removeReplica(step.node()));
     }
 

@@ -58,7 +58,9 @@ public record QueuePlacement(
      * was removed. A policy that waits for such a replica would wait forever.
      */
     public boolean isStuckLeaderless() {
-        return leader == null && replicas.stream().noneMatch(replica -> replica.isInSync() || replica.isHolder() || replica.isEligible());
+        return leader == null
+                && replicas.stream()
+                        .noneMatch(replica -> replica.isInSync() || replica.isHolder() || replica.isEligible());
     }
 
     /** All nodes with a replica, oldest replica first. */

@@ -147,7 +147,7 @@ final class LocalSessions {
                             BrokerException.Kind.RESOURCE_ERROR,
                             "queue " + MqttQueues.sessions(vhost)
                                     + " has no room for another client. Raise the nodes' heap. If a"
- + " node has been down since the whole cluster was, start or forget it instead"));
+                                    + " node has been down since the whole cluster was, start or forget it instead"));
                 } else if (isOwner()) {
                     opened.complete(null);
                 }

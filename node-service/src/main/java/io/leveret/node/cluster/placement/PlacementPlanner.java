@@ -161,9 +161,7 @@ public final class PlacementPlanner {
     static boolean isMoveInProgress(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
         NodeName leader = queue.leader();
-        if (leader == null
-                || queue.replica(move.from()) == null
-                || queue.isMerging(loads.image())) {
+        if (leader == null || queue.replica(move.from()) == null || queue.isMerging(loads.image())) {
             return false;
         }
         DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);

@@ -25,7 +25,13 @@ public record ReplicaSet(
 
     /** One replica and the state of its node. */
     public record Replica(
-            int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned, boolean isRedundant) {
+            int node,
+            long boot,
+            boolean isLive,
+            long generation,
+            boolean isInSync,
+            boolean isAbandoned,
+            boolean isRedundant) {
         /** Creates a replica that is not redundant. */
         public Replica(int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned) {
             this(node, boot, isLive, generation, isInSync, isAbandoned, false);
