@@ -72,10 +72,7 @@ final class LibraryLogFilter extends TurboFilter {
         if (suppressed.orElse(0) > 0) {
             logger.getLoggerContext()
                     .getLogger(LibraryLogFilter.class)
-                    .warn(
-                            "{} similar lines of {} were suppressed before its next",
-                            suppressed.getAsLong(),
-                            line.logger());
+                    .warn("suppressed lines like the next one of {}: {}", line.logger(), suppressed.getAsLong());
         }
         return suppressed.isPresent() ? FilterReply.NEUTRAL : FilterReply.DENY;
     }

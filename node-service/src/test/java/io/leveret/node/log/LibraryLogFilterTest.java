@@ -184,7 +184,7 @@ class LibraryLogFilterTest {
         assertThat(lines())
                 .containsExactly(
                         "cannot reach b",
-                        "3599 similar lines of " + ratis.getName() + " were suppressed before its next",
+                        "suppressed lines like the next one of " + ratis.getName() + ": 3599",
                         "cannot reach b",
                         "cannot reach c",
                         "cannot reach b");

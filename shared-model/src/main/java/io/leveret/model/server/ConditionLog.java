@@ -45,7 +45,7 @@ public final class ConditionLog {
         long count = suppressed.orElse(0);
         log.atLevel(suppressed.isPresent() ? level : Level.DEBUG)
                 .setCause(line.getThrowable())
-                .log(line.getMessage() + (count == 0 ? "" : " (" + count + " similar lines were suppressed)"));
+                .log(line.getMessage() + (count == 0 ? "" : " (suppressed lines: " + count + ")"));
     }
 
     /** Reports that the condition does not hold. Logs the message at the info level if the condition was logged. */

@@ -35,7 +35,7 @@ class ConditionLogTest {
         assertThat(lines())
                 .containsExactly(
                         "WARN down: refused",
-                        "WARN down: refused (3599 similar lines were suppressed)",
+                        "WARN down: refused (suppressed lines: 3599)",
                         "INFO up",
                         "WARN down: refused");
     }
@@ -65,7 +65,7 @@ class ConditionLogTest {
 
         everySecond(2, second -> condition.report("down"));
 
-        assertThat(lines()).endsWith("INFO up", "WARN down (580 similar lines were suppressed)");
+        assertThat(lines()).endsWith("INFO up", "WARN down (suppressed lines: 580)");
     }
 
     @Test

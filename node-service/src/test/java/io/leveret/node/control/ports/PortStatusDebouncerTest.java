@@ -45,7 +45,7 @@ class PortStatusDebouncerTest {
                 .map(ILoggingEvent::getFormattedMessage)
                 .containsExactly(
                         "a cannot reach b at host, port 25681 (Raft): refused",
-                        "a cannot reach b at host, port 25681 (Raft): expired (2 similar lines were suppressed)",
+                        "a cannot reach b at host, port 25681 (Raft): expired (suppressed lines: 2)",
                         "all inter-node ports of b are reachable again");
     }
 
