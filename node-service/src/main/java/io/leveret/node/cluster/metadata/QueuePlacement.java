@@ -92,10 +92,10 @@ public record QueuePlacement(
     }
 
     /** Whether a merge is in progress or awaited. That of a redundant replica is not awaited while its node is down. */
-    public boolean isMerging(ClusterImage image) {
+    public boolean isMerging(Predicate<NodeName> isLive) {
         return replicas.stream()
                 .anyMatch(replica ->
-                        replica.mayHaveMissingMessages() || (replica.isAbandoned() && image.isLive(replica.node())));
+                        replica.mayHaveMissingMessages() || (replica.isAbandoned() && isLive.test(replica.node())));
     }
 
     /** Returns a copy in which each replica is replaced by the function's result. */

@@ -139,7 +139,7 @@ public final class PlacementPlanner {
         if (leader == null || policy == null || !hasLiveUnsyncedMirror(loads, queue)) {
             return false;
         }
-        if (!queue.isMerging(loads.image())) {
+        if (!queue.isMerging(loads.image()::isLive)) {
             ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
             return move != null && isMoveInProgress(loads, queue, policy, move);
         }
@@ -161,7 +161,7 @@ public final class PlacementPlanner {
     static boolean isMoveInProgress(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
         NodeName leader = queue.leader();
-        if (leader == null || queue.replica(move.from()) == null || queue.isMerging(loads.image())) {
+        if (leader == null || queue.replica(move.from()) == null || queue.isMerging(loads.image()::isLive)) {
             return false;
         }
         DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
@@ -262,7 +262,7 @@ public final class PlacementPlanner {
     /** Returns the newest removable replica, or null. All desired replicas must exist, but need not be in sync. */
     private static @Nullable NodeName findRemovable(
             PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
-        if (queue.isMerging(loads.image())) {
+        if (queue.isMerging(loads.image()::isLive)) {
             return null;
         }
         long liveInSync = queue.inSync().stream().filter(loads::canHoldQueues).count();

@@ -155,8 +155,9 @@ final class StoredLog {
     /** Returns the applied voter configuration. Null if its file is missing or corrupt, which Ratis also ignores. */
     private static @Nullable LogEntryProto readConfiguration(Path groupDir) throws IOException {
         Path staged = stagedConfigurationFile(snapshotDirectory(groupDir));
-        Optional<byte[]> bytes = new AtomicFile(FileTree.exists(staged) ? staged : configurationFile(groupDir)).read();
+        Path applied = configurationFile(groupDir);
         try {
+            Optional<byte[]> bytes = new AtomicFile(StagedConfiguration.isPending(staged, applied) ? staged : applied).read();
             LogEntryProto entry = LogEntryProto.parseFrom(bytes.orElse(new byte[0]));
             return entry.hasConfigurationEntry() ? entry : null;
         } catch (InvalidProtocolBufferException e) {

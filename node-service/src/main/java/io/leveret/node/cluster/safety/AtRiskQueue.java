@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -53,7 +55,7 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
                 atRisk.add(new AtRiskQueue(
                         placement.queue(),
                         safety.conditionOf(placement).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
-            } else if (mayBeOnlyCopy(replica, placement, isCurrent)) {
+            } else if (mayBeOnlyCopy(image, placement, replica, isCurrent)) {
                 atRisk.add(new AtRiskQueue(placement.queue(), Kind.NOT_IN_SYNC));
             } else if (forcedPromotions.contains(placement.queue())) {
                 atRisk.add(new AtRiskQueue(placement.queue(), Kind.STALE_PROMOTION));
@@ -66,8 +68,8 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
      * A holder outside the in-sync set does not replace one inside, because an idle queue keeps it for as long as its
      * host is dead. In outdated metadata, it may also have been released since.
      */
-    private static boolean mayBeOnlyCopy(Replica replica, QueuePlacement placement, boolean isCurrent) {
-        boolean needsInSyncCopy = replica.isInSync() || !isCurrent;
+    private static boolean mayBeOnlyCopy(ClusterImage image, QueuePlacement placement, Replica replica, boolean isCurrent) {
+        boolean needsInSyncCopy = new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE) && (replica.isInSync() || !isCurrent);
         return (isCurrent ? replica.mayHaveMissingMessages() : replica.isAbandoned())
                 || placement.replicas().stream()
                         .filter(other -> !other.equals(replica))
