@@ -50,6 +50,7 @@ class ClusterSimulationTest {
             SET_BACK_BEFORE_RESEND,        DEDUP_ACCIDENTS, 61820,      false
             ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326,       false
             DELIVERED_WITHOUT_ACCEPT_TIME, RETRIES,         91932,      false
+            LOSSY_EPOCH_SKIPPED,           CHANGING,        13995,      true
             """)
     void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed, boolean hasHolderRelease) {
         scenario.assertOccurred(simulate(run, seed, hasHolderRelease));

@@ -321,10 +321,13 @@ final class Ledger {
      * may count events of another leader before it has their effect.
      */
     void committed(long epoch, ReplicaState state, MessageId received, MessageId durable) {
-        if (lossy.stream().anyMatch(each -> each.epoch() == epoch)) {
-            MessageId own = new MessageId(epoch, 0);
-            uncommitted.removeIf(each -> each.event().compareTo(own) < 0);
-            notOnDisk.removeIf(each -> each.event().compareTo(own) < 0);
+        for (Lossy promotion : lossy) {
+            if (promotion.epoch() <= epoch) {
+                Predicate<Settle> isEarlier = each -> each.event().epoch() < promotion.epoch();
+                boolean hasEarlier = uncommitted.removeIf(isEarlier);
+                notOnDisk.removeIf(isEarlier);
+                scenarios.recordIf(hasEarlier && promotion.epoch() < epoch, Scenario.LOSSY_EPOCH_SKIPPED);
+            }
         }
         uncommitted = passed(uncommitted, epoch, state, received, settle -> {
             ackCommitted.putIfAbsent(settle.message(), epoch);

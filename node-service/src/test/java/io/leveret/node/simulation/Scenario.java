@@ -30,6 +30,8 @@ enum Scenario {
     ORIGINAL_OF_TRANSIENT_DROPPED,
     /** A mirror copies the accept times of a leader that never saw a message, and later delivers that message. */
     DELIVERED_WITHOUT_ACCEPT_TIME,
+    /** An unsynchronised replica is promoted, but first commits in a later epoch, after a clean promotion. */
+    LOSSY_EPOCH_SKIPPED,
     /** A passive leader receives a message again that an abandoned mirror is about to drop. */
     RESTORED_BEFORE_DROP;
 

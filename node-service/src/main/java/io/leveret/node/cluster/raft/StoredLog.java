@@ -157,7 +157,8 @@ final class StoredLog {
         Path staged = stagedConfigurationFile(snapshotDirectory(groupDir));
         Path applied = configurationFile(groupDir);
         try {
-            Optional<byte[]> bytes = new AtomicFile(StagedConfiguration.isPending(staged, applied) ? staged : applied).read();
+            Optional<byte[]> bytes =
+                    new AtomicFile(StagedConfiguration.isPending(staged, applied) ? staged : applied).read();
             LogEntryProto entry = LogEntryProto.parseFrom(bytes.orElse(new byte[0]));
             return entry.hasConfigurationEntry() ? entry : null;
         } catch (InvalidProtocolBufferException e) {

@@ -68,8 +68,10 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
      * A holder outside the in-sync set does not replace one inside, because an idle queue keeps it for as long as its
      * host is dead. In outdated metadata, it may also have been released since.
      */
-    private static boolean mayBeOnlyCopy(ClusterImage image, QueuePlacement placement, Replica replica, boolean isCurrent) {
-        boolean needsInSyncCopy = new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE) && (replica.isInSync() || !isCurrent);
+    private static boolean mayBeOnlyCopy(
+            ClusterImage image, QueuePlacement placement, Replica replica, boolean isCurrent) {
+        boolean needsInSyncCopy =
+                new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE) && (replica.isInSync() || !isCurrent);
         return (isCurrent ? replica.mayHaveMissingMessages() : replica.isAbandoned())
                 || placement.replicas().stream()
                         .filter(other -> !other.equals(replica))
