@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.safety.AtRiskQueue;
 import io.leveret.node.config.CleanupSettings;
 import io.leveret.node.server.cleanup.KeepReason.Kind;
@@ -76,7 +78,7 @@ final class CleanupPolicy {
         }
         List<AtRiskQueue> atRisk = AtRiskQueue.of(image, member);
         if (atRisk.isEmpty()) {
-            return null;
+            return checkNotAwaited(image, member, unlisted + ". Start it, or run " + command);
         }
         return new KeepReason(
                 Kind.MESSAGES_AT_RISK,
@@ -90,6 +92,18 @@ final class CleanupPolicy {
                                 : "")
                         + unlisted + ". Start it, or give the messages up with 'leveretctl forget_cluster_node --force "
                         + member + "'");
+    }
+
+    /** Keeps every member that could revive a leaderless queue, because only an operator knows which will return. */
+    private static @Nullable KeepReason checkNotAwaited(ClusterImage image, NodeName member, String advice) {
+        for (QueuePlacement queue : image.placements().values()) {
+            Replica replica = queue.replica(member);
+            if (queue.leader() == null && replica != null && (replica.isHolder() || replica.isEligible())) {
+                return new KeepReason(
+                        Kind.MESSAGES_AT_RISK, "queue " + queue.queue() + " has no leader, and it could lead" + advice);
+            }
+        }
+        return null;
     }
 
     /** Restarts the grace period of the matching members, because they may have been up since their last check. */

@@ -103,6 +103,21 @@ class CleanupPolicyTest {
     }
 
     @Test
+    void aMemberThatCouldReviveALeaderlessQueueIsKept() {
+        enableFlag();
+        apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.HOLDER_RELEASE.flag())));
+        up("b");
+        QueueDefinition orders = new QueueDefinition(QueueName.of("/", "orders"), true, false, false, Map.of());
+        apply(new ClusterCommand.Declare(new DefinitionChange.DeclareQueue(orders, null), List.of(n("c"), B)));
+        apply(new ClusterCommand.NodeDown(B, 1));
+        apply(new ClusterCommand.NodeDown(n("c"), 1));
+        assertThat(checkAfterGracePeriod().text()).contains("'orders' in vhost '/' has no leader");
+
+        up("c");
+        assertThat(check(UNLISTED, 100)).isNull();
+    }
+
+    @Test
     void aStaticListCountsOnlyAgainstEarlierMembers() {
         assertThat(staticList("d", "a", "c", "d")).isNull();
         assertThat(staticList("c", "a", "b", "c").kind()).isEqualTo(Kind.LISTED);
