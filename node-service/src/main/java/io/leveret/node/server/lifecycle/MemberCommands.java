@@ -205,11 +205,17 @@ public final class MemberCommands implements MemberControl {
     @Override
     public KnownMembers knownMembers() {
         OpenBroker broker = host.broker();
-        return new MemberStatus(
-                        config,
-                        callUnchecked(clusterJoin::storedRoster).orElse(null),
-                        broker == null ? null : broker.store())
+        return new MemberStatus(config, readableRoster(), broker == null ? null : broker.store())
                 .knownMembers(state.name(), version, clusterJoin.waitReason());
+    }
+
+    /** The CLI verifies the node's name with this response, and must be able to reset a node with a corrupt roster. */
+    private @Nullable Roster readableRoster() {
+        try {
+            return clusterJoin.storedRoster().orElse(null);
+        } catch (IOException e) {
+            return null;
+        }
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,21 @@ class ClonedNodeTest extends WholeNodesTest {
 
         Files.move(b.data(), directory.resolve("elsewhere"));
         b.process.startBroker();
+    }
+
+    /** The CLI refuses force_reset unless the node has told its name. */
+    @Test
+    void aNodeWithACorruptRosterStillReportsItsName() throws Exception {
+        Node a = new Node("a", Map.of());
+        a.process.startBroker();
+        a.process.stopBroker();
+        try (Stream<Path> files = Files.walk(a.data())) {
+            Files.writeString(
+                    files.filter(file -> file.endsWith("roster")).findAny().orElseThrow(), "corrupt");
+        }
+        assertThatThrownBy(a.process.memberControl()::discoveryResponse).isInstanceOf(RuntimeException.class);
+
+        assertThat(a.process.memberControl().knownMembers().self().name()).isEqualTo("a");
     }
 
     private Node cloneAs(String name, Node original, Map<String, String> settings) throws Exception {
