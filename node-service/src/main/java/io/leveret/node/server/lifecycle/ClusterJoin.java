@@ -113,7 +113,7 @@ public final class ClusterJoin {
 
     /** Blocks until the node belongs to a cluster, which may require other nodes to start first. */
     public void findCluster() throws IOException {
-        waitReason = "";
+        clearWaitReason();
         storedRoster().ifPresent(this::warnIfConfiguredPeersDiffer);
         reachabilityWarning(storedRoster().map(Roster::members).orElse(config.members()).stream()
                         .map(MemberAddress::control))
@@ -126,6 +126,7 @@ public final class ClusterJoin {
 
     public void clearWaitReason() {
         waitReason = "";
+        waitLog.reset();
     }
 
     /** The node's membership files. All callers must share this instance, whose lock serialises their updates. */
