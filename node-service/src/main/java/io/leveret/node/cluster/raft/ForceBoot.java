@@ -90,12 +90,22 @@ public final class ForceBoot {
     public static MetadataSummary summarize(MetadataSettings settings) throws IOException {
         MemberState state = settings.readState();
         Path log = settings.logDirectory();
-        TermIndex last = StoredLog.lastEntry(log);
+        TermIndex last = null;
+        OptionalInt voters = OptionalInt.empty();
+        try {
+            voters = countVoters(log);
+            last = StoredLog.lastEntry(log);
+        } catch (IOException e) {
+            // An abandoned log is not checked for corruption. If it is unreadable, this node cannot be forced.
+            if (state.hasLog()) {
+                throw e;
+            }
+        }
         return new MetadataSummary(
                 state.generation(),
                 last == null ? 0 : last.getTerm(),
                 last == null ? -1 : last.getIndex(),
-                countVoters(log).orElse(settings.voters().size()),
+                voters.orElse(settings.voters().size()),
                 state.hasLog());
     }
 
