@@ -246,8 +246,12 @@ class InterNodeTlsTest {
         assertThatThrownBy(b.booted::join).hasMessageContaining("belongs to a cluster with another secret");
         b.settings.put("LEVERET_SECRET_CHANGED", "true");
         b.start();
-        a.awaitUnreachable("a cannot reach b at %s, port %d (control API): the cluster secrets differ"
-                .formatted(HOST, b.address.controlPort()));
+        // A peer's refusal does not admit b as a voter, so it opens only its control API.
+        a.awaitUnreachable(
+                "a cannot reach b at %s, ports %d (link), %d (Raft), %d (Hazelcast): connection refused"
+                        .formatted(HOST, b.address.linkPort(), b.address.raftPort(), b.address.hazelcastPort()),
+                "a cannot reach b at %s, port %d (control API): the cluster secrets differ"
+                        .formatted(HOST, b.address.controlPort()));
 
         a.settings.putAll(Map.of("LEVERET_SECRET", "a new secret for all nodes", "LEVERET_SECRET_CHANGED", "true"));
         a.start();
