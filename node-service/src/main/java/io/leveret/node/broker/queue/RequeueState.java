@@ -1,25 +1,38 @@
 package io.leveret.node.broker.queue;
 
-/**
- * How often a message has been requeued, and when it may be delivered again.
- *
- * @param dueAtMillis the wall-clock time of the next retry, {@link #NOT_DELAYED}, or the reason of a
- *     {@linkplain #isDeadLetter dead letter}
- */
-public record RequeueState(long count, long dueAtMillis) {
-    public static final long NOT_DELAYED = 0;
+import org.jspecify.annotations.Nullable;
 
-    /** The due time of a message that has exceeded the delivery limit, and only waits to be dead-lettered. */
-    public static final long EXHAUSTED = 1;
+/**
+ * How often a message has been requeued, and whether and when it may be delivered again.
+ *
+ * @param dueAtMillis the wall-clock time of the next retry, or {@link #NOT_DELAYED}
+ * @param death why the message is never delivered again and only waits to be dead-lettered, or null
+ */
+public record RequeueState(long count, long dueAtMillis, @Nullable Death death) {
+    public static final long NOT_DELAYED = 0;
 
     /** The state of a message that was never requeued. */
     public static final RequeueState NONE = new RequeueState(0, NOT_DELAYED);
 
-    /** The due times from {@link #EXHAUSTED} up to this one encode why a message is dead-lettered. */
-    private static final long LAST_REASON = 5;
+    /** The order of the constants is persisted by {@link RequeueStateCodec}. */
+    public enum Death {
+        /** Has exceeded the delivery limit. Unlike the others, does not imply that the queue had a dead-letter exchange. */
+        EXHAUSTED,
+        REJECTED,
+        EXPIRED,
+        OVERFLOW,
+        DELIVERY_LIMIT
+    }
 
-    /** Whether the message is never delivered again, and only waits to be dead-lettered. */
+    public RequeueState(long count, long dueAtMillis) {
+        this(count, dueAtMillis, null);
+    }
+
+    public RequeueState(long count, Death death) {
+        this(count, NOT_DELAYED, death);
+    }
+
     public boolean isDeadLetter() {
-        return dueAtMillis >= EXHAUSTED && dueAtMillis <= LAST_REASON;
+        return death != null;
     }
 }

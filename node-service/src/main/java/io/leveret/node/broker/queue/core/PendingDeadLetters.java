@@ -7,11 +7,13 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Owned by the queue's executor. Has no object per message.
  */
 final class PendingDeadLetters implements DeadLetterStore {
-    /** The reasons in the order of their special due times, from {@link RequeueState#EXHAUSTED} on. Persisted. */
-    private static final List<Reason> REASONS =
-            List.of(Reason.DELIVERY_LIMIT, Reason.REJECTED, Reason.EXPIRED, Reason.OVERFLOW, Reason.DELIVERY_LIMIT);
-
     private final LeaderDependencies deps;
     private final QueueState state;
     private final LiveMessages live;
@@ -91,12 +89,20 @@ final class PendingDeadLetters implements DeadLetterStore {
         // A delayed message needs no state, because the next leader finds it by its due time.
         if (!settings.isDelayQueue()) {
             long count = state.requeueCounts().get(epoch, index).count();
-            // Older releases know only EXHAUSTED, which does not say that the queue had a dead-letter exchange.
-            int code = deliveryCounter.isAlwaysReplicated() ? REASONS.lastIndexOf(reason) : REASONS.indexOf(reason);
-            deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED + code));
+            deliveryCounter.set(epoch, index, new RequeueState(count, toDeath(reason)));
         }
         deps.deadLetterSink().onDeadLettered(reason);
         enqueue(epoch, index);
+    }
+
+    private Death toDeath(Reason reason) {
+        return switch (reason) {
+            case EXPIRED -> Death.EXPIRED;
+            case OVERFLOW -> Death.OVERFLOW;
+            case REJECTED -> Death.REJECTED;
+            // Older releases know only EXHAUSTED.
+            default -> deliveryCounter.isAlwaysReplicated() ? Death.DELIVERY_LIMIT : Death.EXHAUSTED;
+        };
     }
 
     private static MessageOutcome toDiscardReason(Reason reason) {
@@ -135,7 +141,7 @@ final class PendingDeadLetters implements DeadLetterStore {
     private void resume(long epoch, long index, RequeueState stored) {
         // Queues without a dead-letter exchange have exhausted messages too, which RetryScheduler removes.
         boolean isPending = stored.isDeadLetter()
-                && (settings.hasDeadLetterExchange() || stored.dueAtMillis() != RequeueState.EXHAUSTED);
+                && (settings.hasDeadLetterExchange() || stored.death() != Death.EXHAUSTED);
         if (isPending && readySet.take(epoch, index)) {
             enqueue(epoch, index);
         }
@@ -205,10 +211,12 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     @Override
     public Reason reason(MessageId id) {
-        RequeueState stored = state.requeues(id);
-        return stored.isDeadLetter()
-                ? REASONS.get((int) (stored.dueAtMillis() - RequeueState.EXHAUSTED))
-                : Reason.EXPIRED;
+        return switch (Objects.requireNonNullElse(state.requeues(id).death(), Death.EXPIRED)) {
+            case EXPIRED -> Reason.EXPIRED;
+            case OVERFLOW -> Reason.OVERFLOW;
+            case REJECTED -> Reason.REJECTED;
+            case EXHAUSTED, DELIVERY_LIMIT -> Reason.DELIVERY_LIMIT;
+        };
     }
 
     /** Each delivery ended in a requeue, except one that ended in a rejection. */

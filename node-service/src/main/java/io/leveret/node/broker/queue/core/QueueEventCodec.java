@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueStateCodec;
 import io.leveret.node.broker.queue.core.QueueEvent.Published;
 import io.leveret.node.broker.queue.core.QueueEvent.Purged;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
@@ -95,12 +96,13 @@ public final class QueueEventCodec {
     }
 
     private static void putRequeued(RecordWriter out, IdRangeSet ids, RequeueState state) {
-        boolean hasDueTime = state.dueAtMillis() != RequeueState.NOT_DELAYED;
+        long time = RequeueStateCodec.encodeTime(state);
+        boolean hasDueTime = time != RequeueState.NOT_DELAYED;
         out.putByte(VERSION << 4 | (hasDueTime ? REQUEUED_UNTIL : REQUEUED));
         putRanges(out, ids);
         out.putVarint(state.count());
         if (hasDueTime) {
-            out.putVarint(state.dueAtMillis());
+            out.putVarint(time);
         }
     }
 
@@ -158,7 +160,7 @@ public final class QueueEventCodec {
             case REQUEUED ->
                 new QueueEvent.Requeued(getRanges(in), new RequeueState(in.getVarint(), RequeueState.NOT_DELAYED));
             case REQUEUED_UNTIL ->
-                new QueueEvent.Requeued(getRanges(in), new RequeueState(in.getVarint(), in.getVarint()));
+                new QueueEvent.Requeued(getRanges(in), RequeueStateCodec.decode(in.getVarint(), in.getVarint()));
             case RESERVED -> new QueueEvent.Reserved(in.getId(), in.getVarint());
             case UNRESERVED -> new QueueEvent.Unreserved();
             case KEY_ADDED -> new QueueEvent.KeyAdded(in.getId(), MessageKey.read(in));

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueStateCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -49,7 +50,7 @@ final class RequeueCounts {
         }
 
         RequeueState get(int bit) {
-            return new RequeueState(values[offset(bit)], values[offset(bit) + 1]);
+            return RequeueStateCodec.decode(values[offset(bit)], values[offset(bit) + 1]);
         }
 
         void set(int bit, RequeueState state) {
@@ -63,7 +64,7 @@ final class RequeueCounts {
                 mask |= 1L << bit;
             }
             values[offset] = state.count();
-            values[offset + 1] = state.dueAtMillis();
+            values[offset + 1] = RequeueStateCodec.encodeTime(state);
         }
 
         void retain(long retained) {
@@ -120,7 +121,7 @@ final class RequeueCounts {
             blocks.put(blockId(epoch, index), block);
         }
         block.set(bit(index), state);
-        hasDueTimes |= state.dueAtMillis() != RequeueState.NOT_DELAYED;
+        hasDueTimes |= RequeueStateCodec.encodeTime(state) != RequeueState.NOT_DELAYED;
     }
 
     void set(IdRangeSet ids, RequeueState state) {
@@ -209,7 +210,7 @@ final class RequeueCounts {
                 out.putVarint(Long.numberOfTrailingZeros(~((block.mask & ~starts) >>> bit >>> 1)));
                 out.putVarint(state.count());
                 if (withDueTimes) {
-                    out.putVarint(state.dueAtMillis());
+                    out.putVarint(RequeueStateCodec.encodeTime(state));
                 }
             }
         });
@@ -235,7 +236,7 @@ final class RequeueCounts {
                 throw new CodecException("a run of requeue counts that is too long");
             }
             RequeueState state =
-                    new RequeueState(in.getVarint(), withDueTimes ? in.getVarint() : RequeueState.NOT_DELAYED);
+                    RequeueStateCodec.decode(in.getVarint(), withDueTimes ? in.getVarint() : RequeueState.NOT_DELAYED);
             for (int i = 0; i <= extraIds; i++) {
                 counts.set(first.epoch(), first.index() + i, state);
             }

@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.runtime.NodeClock;
@@ -77,9 +78,7 @@ final class RetryScheduler {
     /** Limits a due time that stems from other settings, or from another clock, to the maximum delay. */
     RequeueState limitDueTime(RequeueState requeues) {
         long latest = retry == null ? RequeueState.NOT_DELAYED : clock.currentTimeMillis() + retry.maxMillis();
-        return !requeues.isDeadLetter() && requeues.dueAtMillis() > latest
-                ? new RequeueState(requeues.count(), latest)
-                : requeues;
+        return requeues.dueAtMillis() > latest ? new RequeueState(requeues.count(), latest) : requeues;
     }
 
     /** Returns the due time after a client's requeue with the given count. */
@@ -109,7 +108,7 @@ final class RetryScheduler {
     }
 
     private boolean mustWait(RequeueState requeues) {
-        if (requeues.dueAtMillis() == RequeueState.EXHAUSTED) {
+        if (requeues.death() == Death.EXHAUSTED) {
             // An earlier leader did not finish dead-lettering it. The next turn does so.
             return deliveryLimit != QueueSettings.NOT_COUNTED && requeues.count() > deliveryLimit;
         }
@@ -136,15 +135,15 @@ final class RetryScheduler {
                 return false;
             }
             if (isFirstCurrent()) {
-                release(schedule.firstEpoch(), schedule.firstIndex(), schedule.firstDueAtMillis());
+                release(schedule.firstEpoch(), schedule.firstIndex());
             }
             schedule.removeFirst();
         }
         return true;
     }
 
-    private void release(long epoch, long index, long dueAtMillis) {
-        if (dueAtMillis != RequeueState.EXHAUSTED) {
+    private void release(long epoch, long index) {
+        if (!state.requeueCounts().get(epoch, index).isDeadLetter()) {
             readySet.requeue(epoch, index, true);
         } else if (readySet.take(epoch, index)) {
             deadLetters.add(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
@@ -183,8 +182,8 @@ final class RetryScheduler {
 
     /** Returns when a retrying message is due. */
     long dueAtMillis(MessageId id) {
-        long dueAtMillis = state.requeues(id).dueAtMillis();
-        return dueAtMillis == RequeueState.EXHAUSTED ? clock.currentTimeMillis() : dueAtMillis;
+        RequeueState requeues = state.requeues(id);
+        return requeues.isDeadLetter() ? clock.currentTimeMillis() : requeues.dueAtMillis();
     }
 
     QueueStatistics.Retries statistics() {

@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -89,7 +90,7 @@ final class SettlementHandler {
         }
         long count = deliveryCounter.count(epoch, index) + 1;
         if (count > deliveryLimit) {
-            deliveryCounter.set(epoch, index, new RequeueState(count, RequeueState.EXHAUSTED));
+            deliveryCounter.set(epoch, index, new RequeueState(count, Death.EXHAUSTED));
             deadLetters.add(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
         } else {
             deliveryCounter.set(epoch, index, new RequeueState(count, dueTime(count, settlement, options)));
@@ -107,8 +108,10 @@ final class SettlementHandler {
     /** Repeats a requeue that an earlier leader has not replicated. Idempotent. */
     void repeat(Claim.Requeue requeue, SubscriptionOptions options) {
         long count = requeue.count();
-        long dueTime = count > deliveryLimit ? RequeueState.EXHAUSTED : dueTime(count, requeue.settlement(), options);
-        restore(requeue.id(), new RequeueState(count, dueTime));
+        RequeueState requeues = count > deliveryLimit
+                ? new RequeueState(count, Death.EXHAUSTED)
+                : new RequeueState(count, dueTime(count, requeue.settlement(), options));
+        restore(requeue.id(), requeues);
     }
 
     /** Gives a message a state that it had elsewhere, unless it has been requeued as often here. */

@@ -49,8 +49,7 @@ final class FlushScheduler {
     boolean isDeferrable(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
                 && ((queued.event() instanceof QueueEvent.Requeued requeued
-                                && (requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED
-                                        || requeued.state().isDeadLetter()))
+                                && requeued.state().dueAtMillis() == RequeueState.NOT_DELAYED)
                         || (isLingering && queued.event() instanceof QueueEvent.Published)
                         || (queued.event() instanceof QueueEvent.Settled settled
                                 && (settled.reason() == QueueEvent.Reason.ACKED

@@ -6,6 +6,7 @@ import io.leveret.model.LosslessUtf8;
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueStateCodec;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.control.view.JsonProperties;
 import java.io.ByteArrayOutputStream;
@@ -64,7 +65,8 @@ record BackupMessage(
     }
 
     BackupMessage withRequeues(RequeueState state) {
-        Long retryAt = state.dueAtMillis() == RequeueState.NOT_DELAYED ? null : state.dueAtMillis();
+        long time = RequeueStateCodec.encodeTime(state);
+        Long retryAt = time == RequeueState.NOT_DELAYED ? null : time;
         return state.equals(RequeueState.NONE)
                 ? this
                 : new BackupMessage(exchange, key, binaryKey, properties, body, due, part, state.count(), retryAt);
@@ -78,7 +80,7 @@ record BackupMessage(
 
     SavedMessage toSavedMessage(byte[] wholeBody) {
         byte[] header = Base64.getDecoder().decode(properties);
-        RequeueState state = new RequeueState(
+        RequeueState state = RequeueStateCodec.decode(
                 requeues == null ? 0 : Math.min(Integer.MAX_VALUE, requeues),
                 retry == null ? RequeueState.NOT_DELAYED : Math.max(RequeueState.NOT_DELAYED, retry));
         String routingKey = binaryKey == null

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueStateCodec;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import java.util.List;
@@ -210,13 +211,13 @@ public final class QueueCopyCodec {
             out.putList(events, (writer, event) -> {
                 writer.putRanges(event.ids());
                 writer.putVarint(event.state().count());
-                writer.putVarint(event.state().dueAtMillis());
+                writer.putVarint(RequeueStateCodec.encodeTime(event.state()));
             });
         }
     }
 
     private static QueueEvent.Requeued readRequeued(RecordReader in) {
-        return new QueueEvent.Requeued(readMessageIds(in), new RequeueState(in.getVarint(), in.getVarint()));
+        return new QueueEvent.Requeued(readMessageIds(in), RequeueStateCodec.decode(in.getVarint(), in.getVarint()));
     }
 
     private static MessageFragment readFragment(RecordReader in) {
