@@ -72,6 +72,14 @@ public final class Seams {
         return new OriginCore(channel, Long.MAX_VALUE / 4, output, rules, source);
     }
 
+    public static void startMove(PlannedMove move) {
+        move.start(0, false);
+    }
+
+    public static void advanceMove(PlannedMove move, boolean hasSuccessor) {
+        move.advance(0, hasSuccessor);
+    }
+
     /** The number of dead letters of a source that a target remembers. */
     public static int deadLettersKnown(ReplicaState state, long source) {
         return state.dedupe().deadLetterCount(source);
