@@ -77,26 +77,32 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
         inBatch(() -> {
             core = SEAMS.leader(state, placement, LeaderSettings.DEFAULT, this, this);
             core.setReplicatedCheck(isCopied);
-            queue = new QueueLeader(
-                    new LeaderDependencies(
-                            executor,
-                            executor,
-                            BatchLimits.DEFAULT,
-                            state.queue(),
-                            core::append,
-                            this::read,
-                            DeliveryMemory.standalone(),
-                            store -> new ManualForwarder(
+            served = new LeaderDriver(
+                    core,
+                    serving -> new QueueLeader(
+                            new LeaderDependencies(
                                     executor,
-                                    store,
-                                    (id, message, confirm) ->
-                                            deadLetters.add(new DeadLetter(body(message), () -> inBatch(confirm)))),
-                            new KeyMemory(0),
-                            QueueFixtures.unknownInheritance(state.end()),
-                            this),
-                    QueueSettings.of(definition.arguments(), Map.of()));
-            served = new LeaderDriver(core, queue, this::readCopies, mode, new PlannedMove.Timeouts(1, 1), () -> false);
-            served.start(false, QueueFixtures.NO_DUPLICATE_HANDLING);
+                                    executor,
+                                    BatchLimits.DEFAULT,
+                                    state.queue(),
+                                    serving,
+                                    core::append,
+                                    this::read,
+                                    DeliveryMemory.standalone(),
+                                    store -> new ManualForwarder(
+                                            executor,
+                                            store,
+                                            (id, message, confirm) -> deadLetters.add(
+                                                    new DeadLetter(body(message), () -> inBatch(confirm)))),
+                                    new KeyMemory(0),
+                                    QueueFixtures.unknownInheritance(state.end()),
+                                    this),
+                            QueueSettings.of(definition.arguments(), Map.of())),
+                    this::readCopies,
+                    new PlannedMove.Timeouts(1, 1));
+            queue = served.queue();
+            served.configure(mode);
+            served.start(QueueFixtures.NO_DUPLICATE_HANDLING);
         });
     }
 

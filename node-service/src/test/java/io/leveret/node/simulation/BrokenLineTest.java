@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokenLineTest {
     private static final int MAX_SEEDS = 500;
     private static final String CORE = "cluster/replication/core/";
+    private static final String SERVING = "broker/queue/core/ServingState.java";
     private static final String DISK = "cluster/replication/storage/ReplicaDisk.java";
 
     record Line(String loss, String file, String part, String replacement, long seed) {}
@@ -262,9 +263,9 @@ class BrokenLineTest {
                     9),
             new Line(
                     "a paused queue delivers",
-                    "broker/queue/core/DeliveryLoop.java",
-                    "isClosed || consumers.isPaused() ||",
-                    "isClosed ||",
+                    SERVING,
+                    "mask(Reason.CLAIMS, Reason.PAUSED)",
+                    "mask(Reason.CLAIMS)",
                     2));
 
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
@@ -293,9 +294,9 @@ class BrokenLineTest {
     private static final List<Line> SITE_LINES = List.of(
             new Line(
                     "a passive queue accepts publishes",
-                    "cluster/replication/leader/LeaderDriver.java",
-                    "core.refuse(message);",
-                    "core.onMessage(message);",
+                    SERVING,
+                    "Reason.PASSIVE, Reason.HANDOVER, Reason.FENCED",
+                    "Reason.HANDOVER, Reason.FENCED",
                     1),
             new Line(
                     "a message that was settled here is not copied again",

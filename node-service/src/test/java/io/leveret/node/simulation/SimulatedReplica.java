@@ -101,7 +101,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (next.leader() == node.number) {
             node.cluster.availability.onSeenByLeader(next);
         }
-        if (leader != null && !leader.updatePlacement(next)) {
+        if (leader != null && !served.updatePlacement(next)) {
             resign();
         }
         if (leader != null) {
@@ -140,27 +140,33 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             core.enableEviction(node.cluster.evictions.of(node));
         }
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
-        queue = new QueueLeader(
-                new LeaderDependencies(
-                        node.executor,
-                        node.executor,
-                        BatchLimits.DEFAULT,
-                        state.queue(),
-                        event -> append(core, event),
-                        this,
-                        DeliveryMemory.standalone(),
-                        node.cluster.deadLetters == null
-                                ? DeadLetterSink.NONE
-                                : node.cluster.deadLetters.sink(this, next.epoch()),
-                        new KeyMemory(Long.MAX_VALUE),
-                        inheritance,
-                        this),
-                node.cluster.queueSettings);
-        served = new LeaderDriver(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
+        served = new LeaderDriver(
+                core,
+                serving -> new QueueLeader(
+                        new LeaderDependencies(
+                                node.executor,
+                                node.executor,
+                                BatchLimits.DEFAULT,
+                                state.queue(),
+                                serving,
+                                event -> append(core, event),
+                                this,
+                                DeliveryMemory.standalone(),
+                                node.cluster.deadLetters == null
+                                        ? DeadLetterSink.NONE
+                                        : node.cluster.deadLetters.sink(this, next.epoch()),
+                                new KeyMemory(Long.MAX_VALUE),
+                                inheritance,
+                                this),
+                        node.cluster.queueSettings),
+                this::readCopies,
+                node.cluster.moveTimes());
+        queue = served.queue();
         if (node.cluster.retries != null) {
             node.cluster.retries.onLeading(this);
         }
-        served.start(false, duplicates == null ? QueueFixtures.NO_DUPLICATE_HANDLING : duplicates.settings);
+        served.configure(mode());
+        served.start(duplicates == null ? QueueFixtures.NO_DUPLICATE_HANDLING : duplicates.settings);
         queue.setReplicatingDeadLetters(node.cluster.deadLetters != null && node.cluster.deadLetters.isReplicated);
         isAwaitingClaims = queue.beginClaimWait();
         if (isAwaitingClaims) {

@@ -8,6 +8,7 @@ import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.broker.queue.core.UnsettledDeliveries;
 import io.leveret.node.cluster.replication.core.Seams;
 import java.util.ArrayList;
@@ -132,7 +133,7 @@ final class SimulatedRetries {
 
     private void applyPause(SimulatedReplica leader) {
         isLeaderPaused.put(leader, isPaused);
-        leader.queue.setPaused(isPaused);
+        leader.served.serving().set(Reason.PAUSED, isPaused);
     }
 
     /** An operator may pause or resume the queue, and may take a message and give it back. */

@@ -7,6 +7,7 @@ import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
 import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.runtime.SerialExecutor;
@@ -68,7 +69,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     public void open(@Nullable Claim claim) {
         runOnLeader(() -> {
             Leadership leadership = replica.leadership(epoch);
-            if (leadership == null || leadership.isDeleting()) {
+            if (leadership == null || !leadership.serving().allows(Operation.CONSUME)) {
                 runOnOrigin(() -> listener.onNotLeader(this));
                 return;
             }

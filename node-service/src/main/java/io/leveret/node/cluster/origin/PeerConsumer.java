@@ -8,6 +8,7 @@ import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
 import io.leveret.node.broker.queue.core.Claim;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
@@ -67,7 +68,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
     boolean open(@Nullable Claim claim) {
         Leadership leadership = replica.leadership(epoch);
-        if (leadership == null || leadership.isDeleting()) {
+        if (leadership == null || !leadership.serving().allows(Operation.CONSUME)) {
             send(RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, sessionId));
             return false;
         }

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.context.EndOfBatchTask;
 import io.leveret.node.cluster.replication.context.IndexMemory;
@@ -194,7 +195,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     private void assumeRole(ReplicaSet newPlacement) {
         Leadership current = leadership;
-        if (current != null && !current.core().updatePlacement(newPlacement)) {
+        if (current != null && !current.updatePlacement(newPlacement)) {
             stopLeading(current);
         }
         if (leadership == null && newPlacement.leader() == components.context().localNodeNumber()) {
@@ -293,10 +294,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Pauses or resumes the leader. Without a Raft majority, a leader neither accepts nor delivers messages. */
-    void setPaused(boolean isPaused) {
+    void setMajorityLost(boolean isLost) {
         if (leadership != null) {
-            leadership.setPaused(isPaused);
+            leadership.serving().set(Reason.NO_MAJORITY, isLost);
         }
     }
 

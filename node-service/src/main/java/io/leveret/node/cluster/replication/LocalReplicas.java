@@ -133,18 +133,18 @@ public final class LocalReplicas {
     private final class LeaderPauser implements MajorityListener {
         @Override
         public void onMajorityLost() {
-            setPaused(true);
+            setMajorityLost(true);
         }
 
         @Override
         public void onMajorityRegained() {
-            setPaused(false);
+            setMajorityLost(false);
             executor.execute(LocalReplicas.this::rejoinIfMarkedDown);
         }
 
-        private void setPaused(boolean isPaused) {
-            context.setPaused(isPaused);
-            replicas.all().forEach(replica -> replica.executor().execute(() -> replica.setPaused(isPaused)));
+        private void setMajorityLost(boolean isLost) {
+            context.setMajorityLost(isLost);
+            replicas.all().forEach(replica -> replica.executor().execute(() -> replica.setMajorityLost(isLost)));
         }
     }
 

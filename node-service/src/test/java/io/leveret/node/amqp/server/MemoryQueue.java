@@ -26,6 +26,7 @@ import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.QueueState;
+import io.leveret.node.broker.queue.core.ServingState;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public final class MemoryQueue implements QueueHandle {
 
             @Override
             public void onExpired() {
-                throw new IllegalStateException("queues do not expire here");
+                // Queues do not expire here.
             }
         };
         leader = new QueueLeader(
@@ -86,6 +87,7 @@ public final class MemoryQueue implements QueueHandle {
                         clock,
                         BatchLimits.DEFAULT,
                         state,
+                        new ServingState(),
                         event -> {
                             MessageId id = new MessageId(1, ++index);
                             state.apply(event, id, removed -> {});

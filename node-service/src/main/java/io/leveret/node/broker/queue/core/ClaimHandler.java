@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DuplicateSettings.Claims;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 
 /**
  * The leader's side of claims, by which consumers keep their unacked messages in a leader change. See
@@ -14,6 +15,7 @@ import io.leveret.node.broker.queue.SubscriptionOptions;
  */
 final class ClaimHandler {
     private final LiveMessages live;
+    private final ServingState serving;
     private final ReadySet readySet;
     private final ConsumerRegistry consumers;
     private final SettlementHandler settlements;
@@ -21,11 +23,11 @@ final class ClaimHandler {
     private final boolean hasDeliveredMessages;
     private final long deliveredCount;
     private Claims mode = Claims.NEVER;
-    private boolean isWaiting;
 
     ClaimHandler(
             LeaderDependencies deps, ReadySet readySet, ConsumerRegistry consumers, SettlementHandler settlements) {
         this.live = deps.state().live();
+        this.serving = deps.serving();
         this.readySet = readySet;
         this.consumers = consumers;
         this.settlements = settlements;
@@ -52,21 +54,18 @@ final class ClaimHandler {
      * because its consumers may have credit for the excess.
      */
     boolean startWaiting(boolean isTooLong) {
-        isWaiting = isTooLong || (acceptsClaims() && (hasDeliveredMessages || consumers.isSingleActive()));
-        return isWaiting;
-    }
-
-    void stopWaiting() {
-        isWaiting = false;
+        serving.set(
+                Reason.CLAIMS, isTooLong || (acceptsClaims() && (hasDeliveredMessages || consumers.isSingleActive())));
+        return isWaiting();
     }
 
     boolean isWaiting() {
-        return isWaiting;
+        return serving.has(Reason.CLAIMS);
     }
 
     /** Returns about how many of the ready messages consumers will claim. */
     long expectedCount() {
-        return isWaiting
+        return isWaiting()
                 ? Math.max(0, deliveredCount - (live.count() - live.readyCount() - live.deadLetterCount()))
                 : 0;
     }
@@ -88,7 +87,7 @@ final class ClaimHandler {
             }
         }
         // After the wait, the consumer that is now active may already have messages.
-        if (claim.isActive() && isWaiting) {
+        if (claim.isActive() && isWaiting()) {
             consumers.makeActive(subscription);
         }
     }

@@ -27,19 +27,9 @@ final class ConsumerRegistry {
     private @Nullable Set<Runnable> demandListeners;
 
     private boolean isSingleActive;
-    private boolean isPaused;
 
     ConsumerRegistry(boolean isSingleActive) {
         this.isSingleActive = isSingleActive;
-    }
-
-    /** Whether an operator has paused deliveries to clients. */
-    boolean isPaused() {
-        return isPaused;
-    }
-
-    void setPaused(boolean isPaused) {
-        this.isPaused = isPaused;
     }
 
     DeliveryScheduler scheduler() {

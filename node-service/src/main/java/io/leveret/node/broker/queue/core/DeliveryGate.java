@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,7 @@ final class DeliveryGate {
     private final SerialExecutor executor;
     private final BatchLimits limits;
     private final QueueState state;
+    private final ServingState serving;
     private final QueueLog log;
     private final ReadySet readySet;
     private final IntSupplier demand;
@@ -36,7 +38,6 @@ final class DeliveryGate {
     private long sinceEpoch;
     private boolean isReserving;
     private boolean needsCommit;
-    private boolean isPaused;
     private MessageId committed = MessageId.ZERO;
     private MessageId durable = MessageId.ZERO;
 
@@ -65,6 +66,7 @@ final class DeliveryGate {
         this.executor = deps.executor();
         this.limits = deps.limits();
         this.state = deps.state();
+        this.serving = deps.serving();
         this.log = deps.log();
         this.readySet = readySet;
         this.demand = demand;
@@ -146,7 +148,7 @@ final class DeliveryGate {
         reviewTimer = null;
         lookahead = recentDeliveries;
         recentDeliveries = 0;
-        if (!isReserving || isPaused || !readySet.hasFirst()) {
+        if (!isReserving || !serving.allows(Operation.GET) || !readySet.hasFirst()) {
             return;
         }
         int wantedCount = wantedCount();
@@ -193,10 +195,6 @@ final class DeliveryGate {
             allowed = reserved;
         }
         return hasAdvanced && wait != Wait.NONE;
-    }
-
-    void setPaused(boolean paused) {
-        isPaused = paused;
     }
 
     void close() {

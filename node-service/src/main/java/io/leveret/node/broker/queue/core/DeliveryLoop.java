@@ -6,6 +6,8 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayDeque;
@@ -30,6 +32,7 @@ final class DeliveryLoop {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final BatchLimits limits;
+    private final ServingState serving;
     private final ReadySet readySet;
     private final ReadAhead readAhead;
     private final SettleBatch settleBatch;
@@ -49,8 +52,6 @@ final class DeliveryLoop {
     private boolean isTurnScheduled;
     private boolean isInTurn;
     private boolean isTurnRequested;
-    private boolean isServing = true;
-    private boolean isClosed;
     private MessageId lastPublished;
     private long lastTurnMillis;
 
@@ -58,6 +59,7 @@ final class DeliveryLoop {
         executor = deps.executor();
         clock = deps.clock();
         limits = deps.limits();
+        serving = deps.serving();
         readySet = components.readySet;
         readAhead = components.readAhead;
         settleBatch = components.settleBatch;
@@ -72,17 +74,19 @@ final class DeliveryLoop {
         flow = components.flow;
         lastPublished = deps.inheritance().lastId();
         lastTurnMillis = clock.currentTimeMillis();
+        serving.watch(Operation.DELIVER, this::onServingChanged);
+        serving.watch(Operation.EXPIRE, this::onServingChanged);
     }
 
-    void setServing(boolean serving) {
-        isServing = serving;
-        flow.setServing(serving);
-        deadLetters.setServing(serving);
+    private void onServingChanged() {
         lag.reset();
+        if (serving.allows(Operation.EXPIRE)) {
+            scheduleTurn();
+        }
     }
 
     boolean isClosed() {
-        return isClosed;
+        return serving.has(Reason.CLOSED);
     }
 
     long lastTurnMillis() {
@@ -108,7 +112,7 @@ final class DeliveryLoop {
             runTurn();
         }
         long credit = consumerCredit() + claims.expectedCount();
-        boolean mayExpireMore = mayDeliver() && !isInTurn;
+        boolean mayExpireMore = serving.allows(Operation.EXPIRE) && !isInTurn;
         while (!remover.fits(message, credit)) {
             if (!mayExpireMore) {
                 return false;
@@ -126,18 +130,21 @@ final class DeliveryLoop {
     /** Returns how many messages the clients have asked for, but not more than one beyond the ready ones. */
     long consumerCredit() {
         return pendingGets.size()
-                + (consumers.isPaused() ? 0 : consumers.scheduler().credit(readySet.count() + 1, !lag.isExcessive()));
+                + (hasCredit() ? consumers.scheduler().credit(readySet.count() + 1, !lag.isExcessive()) : 0);
     }
 
     /** Returns about how many messages the consumers and pending gets could take now. */
     int demandCount() {
-        return pendingGets.size()
-                + (consumers.isPaused() ? 0 : consumers.scheduler().capacity(limits.reservedDeliveries()));
+        return pendingGets.size() + (hasCredit() ? consumers.scheduler().capacity(limits.reservedDeliveries()) : 0);
+    }
+
+    private boolean hasCredit() {
+        return serving.allows(Operation.CREDIT);
     }
 
     CompletionStage<Long> get(SubscriptionState subscription) {
         CompletableFuture<Long> result = new CompletableFuture<>();
-        if (isClosed) {
+        if (isClosed()) {
             result.completeExceptionally(new QueueUnavailableException(LEADER_CHANGED));
             return result;
         }
@@ -145,7 +152,7 @@ final class DeliveryLoop {
             runTurn(); // waiting consumers take precedence
         }
         pendingGets.add(new PendingGet(subscription, result));
-        if (mayDeliver()) {
+        if (serving.allows(Operation.GET)) {
             serveGets();
         }
         scheduleTurn();
@@ -185,15 +192,14 @@ final class DeliveryLoop {
     }
 
     private boolean mayGet(SubscriptionState subscription) {
-        return subscription.isOpen()
-                && !(consumers.isPaused() && subscription.options().purpose() == Purpose.CLIENT);
+        return subscription.isOpen() && (hasCredit() || subscription.options().purpose() != Purpose.CLIENT);
     }
 
     void scheduleTurn() {
         if (isInTurn) {
             // A subscriber can ack from within a delivery. Do not reenter the delivery loop; run it again later.
             isTurnRequested = true;
-        } else if (!isTurnScheduled && !isClosed) {
+        } else if (!isTurnScheduled && !isClosed()) {
             isTurnScheduled = true;
             executor.atEndOfBatch(turnTask);
         }
@@ -201,21 +207,23 @@ final class DeliveryLoop {
 
     private void runTurn() {
         isTurnScheduled = false;
-        if (isClosed || isInTurn) {
+        if (isClosed() || isInTurn) {
             return;
         }
         isInTurn = true;
         lastTurnMillis = clock.currentTimeMillis();
         isTurnRequested = false;
         gate.startTurn();
-        if (mayDeliver()) {
+        if (serving.allows(Operation.EXPIRE)) {
             boolean hasMoreWork = retries.releaseDue();
             hasMoreWork |= remover.expire();
             hasMoreWork |= deliver();
             // Delivery stops at an expired message, so continue with the messages behind it.
             hasMoreWork |= readySet.hasFirst() && remover.isHeadExpired();
             hasMoreWork |= removeUndelivered(hasMoreWork);
-            deadLetters.sendWaiting();
+            if (serving.allows(Operation.DEAD_LETTER)) {
+                deadLetters.sendWaiting();
+            }
             gate.endTurn();
             // Never reset the flag here: a subscriber may have set it during the deliveries above.
             if (hasMoreWork) {
@@ -237,11 +245,6 @@ final class DeliveryLoop {
             isTurnScheduled = true;
             executor.execute(turnTask);
         }
-    }
-
-    /** Whether messages may leave the queue. An operator's pause restricts only who gets them. */
-    boolean mayDeliver() {
-        return isServing && !claims.isWaiting();
     }
 
     /**
@@ -275,13 +278,12 @@ final class DeliveryLoop {
 
     /** Whether a client is ready for a message that waits for a commit, the disk, memory or a window. */
     private boolean isDeliveryDelayed() {
-        return nextGet() != null
-                || (!consumers.isPaused() && consumers.scheduler().hasReadyClient());
+        return nextGet() != null || (hasCredit() && consumers.scheduler().hasReadyClient());
     }
 
     /** Delivers ready messages to the consumers, round-robin. Returns true if it stopped at the delivery limit. */
     private boolean deliver() {
-        if (!pendingGets.isEmpty()) {
+        if (!pendingGets.isEmpty() && serving.allows(Operation.GET)) {
             serveGets();
         }
         int deliveryCount = 0;
@@ -296,7 +298,7 @@ final class DeliveryLoop {
 
     private boolean deliverOne() {
         DeliveryScheduler scheduler = consumers.scheduler();
-        if (isClosed || consumers.isPaused() || !readySet.hasFirst() || !scheduler.hasNext()) {
+        if (!serving.allows(Operation.DELIVER) || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
         } else if (remover.isHeadExpired()) {
             return false;
@@ -343,11 +345,6 @@ final class DeliveryLoop {
         if ((wasReadBack || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
             readAhead.addInFlight(message.memoryBytes());
         }
-    }
-
-    /** Prevents further turns. */
-    void markClosed() {
-        isClosed = true;
     }
 
     void failGets() {

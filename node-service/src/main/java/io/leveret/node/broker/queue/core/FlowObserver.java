@@ -10,6 +10,7 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +28,12 @@ final class FlowObserver {
 
     private final NodeClock clock;
     private final LiveMessages live;
+    private final ServingState serving;
     private final ConsumerRegistry consumers;
     private final QueueCounters counters;
 
     private long periodMillis;
     private boolean hasDeadLetterExchange;
-    private boolean isServing = true;
 
     private long turnMillis;
     private boolean hasTurnMillis;
@@ -79,9 +80,11 @@ final class FlowObserver {
     FlowObserver(LeaderDependencies deps, ConsumerRegistry consumers, QueueCounters counters) {
         this.clock = deps.clock();
         this.live = deps.state().live();
+        this.serving = deps.serving();
         this.consumers = consumers;
         this.counters = counters;
         this.isPartial = live.count() > 0;
+        serving.watch(Operation.IDLE, this::update);
     }
 
     void configure(QueueSettings settings) {
@@ -90,11 +93,6 @@ final class FlowObserver {
             periodMillis = settings.diagnosisPeriodMillis();
             trend = null;
         }
-    }
-
-    void setServing(boolean serving) {
-        isServing = serving;
-        update();
     }
 
     /** Returns the time of the current turn, or of the one that the caller's action schedules. */
@@ -156,7 +154,7 @@ final class FlowObserver {
     long update() {
         long now = now();
         hasTurnMillis = false;
-        if (!isServing || consumers.isPaused()) {
+        if (!serving.allows(Operation.IDLE)) {
             isObserving = false;
             isPartial |= live.count() > 0;
             return now;

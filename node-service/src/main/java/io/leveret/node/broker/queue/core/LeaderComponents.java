@@ -39,16 +39,12 @@ final class LeaderComponents {
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
         retries = new RetryScheduler(deps, readySet, deadLetters, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry(settings.isSingleActive());
-        expiry = new QueueExpiry(executor, deps.clock(), this::isUnused, deps.deletionListener()::onExpired);
+        expiry = new QueueExpiry(deps, consumers);
         flow = new FlowObserver(deps, consumers, counters);
         settlements = new SettlementHandler(retries, settleBatch, deadLetters, deliveryCounter, counters, flow);
         claims = new ClaimHandler(deps, readySet, consumers, settlements);
         gate = new DeliveryGate(deps, readySet, demand);
         configure(settings);
-    }
-
-    private boolean isUnused() {
-        return consumers.count() == 0 && !consumers.isPaused();
     }
 
     void configure(QueueSettings settings) {
@@ -70,7 +66,7 @@ final class LeaderComponents {
         deadLetters.close();
         remover.close();
         retries.close();
-        expiry.stop();
+        expiry.cancelTimer();
         consumers.subscriptions().forEach(SubscriptionState::abort);
     }
 }

@@ -10,6 +10,7 @@ public record LeaderDependencies(
         NodeClock clock,
         BatchLimits limits,
         QueueState state,
+        ServingState serving,
         QueueLog log,
         BodyReader reader,
         DeliveryMemory memory,

@@ -38,7 +38,6 @@ final class PendingDeadLetters implements DeadLetterStore {
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>(0);
     private QueueSettings settings;
     private @Nullable DeadLetterForwarder forwarder;
-    private boolean isServing = true;
 
     /** Whether the forwarder lacks restored ids. A passive queue never sends, so they would pile up there. */
     private boolean hasUnlisted;
@@ -73,10 +72,6 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     void configure(QueueSettings newSettings) {
         settings = newSettings;
-    }
-
-    void setServing(boolean serving) {
-        isServing = serving;
     }
 
     /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
@@ -154,7 +149,7 @@ final class PendingDeadLetters implements DeadLetterStore {
         }
         if (readySet.take(id.epoch(), id.index())) {
             deliveryCounter.set(id.epoch(), id.index(), stored);
-            if (isServing) {
+            if (!deps.serving().has(ServingState.Reason.PASSIVE)) {
                 enqueue(id.epoch(), id.index());
             } else {
                 hasUnlisted |= live.setDeadLetter(id.epoch(), id.index(), true);

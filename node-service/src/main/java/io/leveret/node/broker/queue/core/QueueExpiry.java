@@ -1,11 +1,11 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,24 +22,24 @@ final class QueueExpiry {
 
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private final BooleanSupplier isUnused;
+    private final ServingState serving;
+    private final ConsumerRegistry consumers;
     private final Runnable onExpired;
     private long expiresMillis = QueueSettings.UNLIMITED;
     private long lastUsedNanos;
-    private boolean isStopped = true;
     private @Nullable Cancellable timer;
 
-    QueueExpiry(SerialExecutor executor, NodeClock clock, BooleanSupplier isUnused, Runnable onExpired) {
-        this.executor = executor;
-        this.clock = clock;
-        this.isUnused = isUnused;
-        this.onExpired = onExpired;
+    QueueExpiry(LeaderDependencies deps, ConsumerRegistry consumers) {
+        this.executor = deps.executor();
+        this.clock = deps.clock();
+        this.serving = deps.serving();
+        this.consumers = consumers;
+        this.onExpired = deps.deletionListener()::onExpired;
+        serving.watch(Operation.IDLE, this::recordUse);
     }
 
-    /** Starts or restarts the queue's x-expires countdown, even after {@link #stop}. */
-    void start() {
-        isStopped = false;
-        recordUse();
+    private boolean isUnused() {
+        return consumers.count() == 0 && serving.allows(Operation.IDLE);
     }
 
     /** Sets the x-expires time. A change restarts the countdown. */
@@ -53,7 +53,7 @@ final class QueueExpiry {
 
     /** Restarts the expiry countdown, because the queue is in use or has just lost its last consumer. */
     void recordUse() {
-        if (expiresMillis != QueueSettings.UNLIMITED && !isStopped) {
+        if (expiresMillis != QueueSettings.UNLIMITED && serving.allows(Operation.IDLE)) {
             lastUsedNanos = clock.nanoTime();
             if (timer == null) {
                 schedule(expiresNanos());
@@ -71,7 +71,7 @@ final class QueueExpiry {
 
     private void checkExpiry() {
         timer = null;
-        if (!isUnused.getAsBoolean()) {
+        if (!isUnused()) {
             return;
         }
         long remainingNanos = lastUsedNanos + expiresNanos() - clock.nanoTime();
@@ -85,7 +85,7 @@ final class QueueExpiry {
 
     /** Returns whether the queue is still expired, taking into account its idle time on the other nodes. */
     boolean confirm(long idleNanos) {
-        if (expiresMillis == QueueSettings.UNLIMITED || isStopped || !isUnused.getAsBoolean()) {
+        if (expiresMillis == QueueSettings.UNLIMITED || !isUnused()) {
             return false;
         }
         long now = clock.nanoTime();
@@ -99,13 +99,7 @@ final class QueueExpiry {
         return false;
     }
 
-    /** Suspends expiry until {@link #start} is called. */
-    void stop() {
-        isStopped = true;
-        cancelTimer();
-    }
-
-    private void cancelTimer() {
+    void cancelTimer() {
         if (timer != null) {
             timer.cancel();
             timer = null;

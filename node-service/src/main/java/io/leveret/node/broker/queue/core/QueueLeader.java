@@ -20,6 +20,8 @@ import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +46,7 @@ public final class QueueLeader {
     private final SerialExecutor executor;
     private final BatchLimits limits;
     private final QueueState state;
+    private final ServingState serving;
     private final LiveMessages live;
     private final QueueLog log;
     private final LeaderComponents components;
@@ -66,6 +69,7 @@ public final class QueueLeader {
         executor = deps.executor();
         limits = deps.limits();
         state = deps.state();
+        serving = deps.serving();
         live = state.live();
         log = deps.log();
         components = new LeaderComponents(deps, settings, this::scheduleTurn, this::demandCount);
@@ -98,7 +102,7 @@ public final class QueueLeader {
     /** Starts the leader. Messages already in the queue may need to expire or be dropped, even without clients. */
     public void start() {
         executor.assertInExecutor();
-        expiry.start();
+        expiry.recordUse();
         scheduleTurn();
     }
 
@@ -117,16 +121,6 @@ public final class QueueLeader {
         keys.configure(newSettings.deduplication());
         claims.configure(newSettings.claims());
         scheduleTurn();
-    }
-
-    /** Stops or resumes deliveries to clients. Publishes, expiry and limits continue, and the queue counts as in use. */
-    public void setPaused(boolean isPaused) {
-        executor.assertInExecutor();
-        if (consumers.isPaused() != isPaused) {
-            consumers.setPaused(isPaused);
-            components.expiry.recordUse();
-            scheduleTurn();
-        }
     }
 
     /** Sets whether pending dead letters are replicated without a reservation. May append events. */
@@ -320,9 +314,9 @@ public final class QueueLeader {
                 live.isDeadLetter(id));
     }
 
-    /** Whether {@link #take} may be called: the leader is serving, and does not wait for claims. */
+    /** Whether {@link #take} may be called. */
     public boolean mayTake() {
-        return !loop.isClosed() && loop.mayDeliver();
+        return serving.allows(Operation.GET);
     }
 
     /**
@@ -382,8 +376,7 @@ public final class QueueLeader {
 
     public void endClaimWait() {
         executor.assertInExecutor();
-        claims.stopWaiting();
-        scheduleTurn();
+        serving.set(Reason.CLAIMS, false);
     }
 
     /** Asks the consumers' nodes to prepare their claims. Call when a planned move has stopped the deliveries. */
@@ -471,7 +464,7 @@ public final class QueueLeader {
     public QueueDemand demand(@Nullable Runnable onConsumersGone) {
         executor.assertInExecutor();
         QueueDemand demand = consumers.demand(readySet.count(), onConsumersGone);
-        return consumers.isPaused() ? new QueueDemand(demand.ready(), demand.consumers(), false) : demand;
+        return serving.allows(Operation.CREDIT) ? demand : new QueueDemand(demand.ready(), demand.consumers(), false);
     }
 
     public QueueStatistics statistics() {
@@ -499,26 +492,10 @@ public final class QueueLeader {
         return components.flow.consumerHistory();
     }
 
-    /** Lets no message leave until {@link #startServing}, because another node may have become the leader. */
-    public void stopServing() {
-        executor.assertInExecutor();
-        loop.setServing(false);
-        gate.setPaused(true);
-        expiry.stop();
-    }
-
-    public void startServing() {
-        executor.assertInExecutor();
-        loop.setServing(true);
-        gate.setPaused(false);
-        expiry.start();
-        scheduleTurn();
-    }
-
     /** Stops leading, and invalidates all unacked deliveries. Consumers' nodes resubscribe at the next leader. */
     public void close() {
         executor.assertInExecutor();
-        loop.markClosed();
+        serving.set(Reason.CLOSED, true);
         keys.close();
         components.close();
         loop.failGets();

@@ -45,7 +45,7 @@ final class SubscriptionState implements LeaderSubscription {
 
     private boolean isOpen = true;
     private boolean isClosed;
-    private boolean isPaused;
+    private boolean isThrottled;
     private boolean sendsMessageIds;
     private int maxUnsettled;
     private long lastNumber;
@@ -171,7 +171,7 @@ final class SubscriptionState implements LeaderSubscription {
      */
     int credit(boolean mayBeUnlimited) {
         // Without a channel prefetch, another node pauses its consumer only for a full socket.
-        boolean isWithheld = isPaused && (maxUnsettled > 0 || !subscriber.isRemote());
+        boolean isWithheld = isThrottled && (maxUnsettled > 0 || !subscriber.isRemote());
         if (!isOpen || !isActive || options.isPassive() || isWithheld) {
             return 0;
         }
@@ -183,14 +183,14 @@ final class SubscriptionState implements LeaderSubscription {
     }
 
     boolean isClientReading() {
-        return !isPaused && (subscriber.isRemote() || subscriber.isWritable());
+        return !isThrottled && (subscriber.isRemote() || subscriber.isWritable());
     }
 
     /** Whether the subscriber can take a delivery now. */
     boolean canTake() {
         return isOpen
                 && isActive
-                && !isPaused
+                && !isThrottled
                 && !options.isPassive()
                 && (options.prefetch() == 0 || options.isNoAck() || unsettled.count() < options.prefetch())
                 && (maxUnsettled == 0 || unsettled.count() < maxUnsettled)
@@ -314,14 +314,14 @@ final class SubscriptionState implements LeaderSubscription {
     @Override
     public void pause() {
         queueExecutor.assertInExecutor();
-        isPaused = true;
+        isThrottled = true;
         owner.onCapacityChanged(this);
     }
 
     @Override
     public void resume() {
         queueExecutor.assertInExecutor();
-        isPaused = false;
+        isThrottled = false;
         owner.onCapacityChanged(this);
     }
 

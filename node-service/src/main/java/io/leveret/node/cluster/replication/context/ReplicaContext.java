@@ -54,7 +54,7 @@ public final class ReplicaContext {
     private final PeerTransport transport;
     private volatile NodeNumbers nodeNumbers;
 
-    private volatile boolean isPaused;
+    private volatile boolean isMajorityLost;
     /** Set once by {@code LocalReplicas.setDeadLetterSinkFactory}. */
     private volatile DeadLetterSinkFactory deadLetterSinkFactory = (queue, source, executor) -> DeadLetterSink.NONE;
 
@@ -120,13 +120,12 @@ public final class ReplicaContext {
         return message.isShared() && new FeatureFlags(store.cluster()).isEnabled(Feature.SHARED_BODIES);
     }
 
-    /** Returns whether this node is paused because it has no Raft majority. */
-    public boolean isPaused() {
-        return isPaused;
+    public boolean isMajorityLost() {
+        return isMajorityLost;
     }
 
-    public void setPaused(boolean paused) {
-        isPaused = paused;
+    public void setMajorityLost(boolean isLost) {
+        isMajorityLost = isLost;
     }
 
     public DeadLetterSinkFactory deadLetterSinkFactory() {

@@ -52,7 +52,6 @@ public final class LeaderCore implements QueueLog {
     private int requiredInSync;
 
     private @Nullable MirrorLagDetector lagDetector;
-    private boolean isRefusingPublishes;
     private boolean isDelayingTransients;
 
     /** Creates the leader for a new epoch. It takes ownership of {@code state} until the leadership ends. */
@@ -181,8 +180,6 @@ public final class LeaderCore implements QueueLog {
     public void onMessage(OriginMessage.ToLeader message) {
         if (message.epoch() != epoch) {
             output.sendNotLeader(message.channel(), message.epoch(), message.session());
-        } else if (isRefusingPublishes) {
-            refuse(message);
         } else if (message instanceof OriginMessage.Publish publish && settings.isQuorum()) {
             publishers.handle(publish.asPersistent());
         } else {
@@ -328,11 +325,6 @@ public final class LeaderCore implements QueueLog {
         return id;
     }
 
-    /** Stops or resumes accepting publishes. Refused publishes are kept by the publisher's node and resent later. */
-    public void setRefusingPublishes(boolean refusing) {
-        isRefusingPublishes = refusing;
-    }
-
     /** Delays the confirms that do not wait for an fsync, in order to throttle their publishers. */
     public void setDelayTransientConfirms(boolean delay) {
         isDelayingTransients = delay;
@@ -340,10 +332,6 @@ public final class LeaderCore implements QueueLog {
 
     public boolean isDelayingTransients() {
         return isDelayingTransients;
-    }
-
-    public boolean isRefusingPublishes() {
-        return isRefusingPublishes;
     }
 
     // ---- mirrors

@@ -4,6 +4,8 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -44,7 +46,7 @@ public final class PlannedMove {
 
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final Runnable onPhaseChange;
+    private final ServingState serving;
     private final Timeouts timeouts;
     private final ProtocolRules rules;
     private Phase phase = Phase.IDLE;
@@ -63,11 +65,10 @@ public final class PlannedMove {
         CANCELLING
     }
 
-    /** @param onPhaseChange called when the result of {@link #mayDeliver} or {@link #mayPublish} changes */
-    public PlannedMove(LeaderCore core, QueueLeader queue, Runnable onPhaseChange, Timeouts timeouts) {
+    public PlannedMove(LeaderCore core, QueueLeader queue, ServingState serving, Timeouts timeouts) {
         this.core = core;
         this.queue = queue;
-        this.onPhaseChange = onPhaseChange;
+        this.serving = serving;
         this.timeouts = timeouts;
         this.rules = core.rules();
     }
@@ -76,9 +77,8 @@ public final class PlannedMove {
     void start(long nowNanos, boolean forShutdown) {
         isShutdown |= forShutdown;
         if (phase == Phase.IDLE || phase == Phase.CANCELLING) {
-            phase = Phase.DRAINING;
+            enter(Phase.DRAINING);
             startNanos = nowNanos;
-            onPhaseChange.run();
             queue.prepareMove();
         }
     }
@@ -92,13 +92,11 @@ public final class PlannedMove {
         return phase != Phase.IDLE;
     }
 
-    public boolean mayDeliver() {
-        return phase == Phase.IDLE
-                || (phase == Phase.ANNOUNCED && !rules.isEnabled(ProtocolRule.MOVE_STOPS_DELIVERIES));
-    }
-
-    public boolean mayPublish() {
-        return phase != Phase.ANNOUNCED;
+    private void enter(Phase next) {
+        phase = next;
+        boolean isAnnounced = next == Phase.ANNOUNCED;
+        serving.set(Reason.MOVING, isAnnounced ? rules.isEnabled(ProtocolRule.MOVE_STOPS_DELIVERIES) : isInProgress());
+        serving.set(Reason.HANDOVER, isAnnounced);
     }
 
     /**
@@ -108,18 +106,15 @@ public final class PlannedMove {
     boolean advance(long nowNanos, boolean hasSuccessor) {
         long elapsed = nowNanos - startNanos;
         if (phase == Phase.DRAINING && (queue.isReadyToMove() || elapsed >= timeouts.drainNanos())) {
-            phase = Phase.ANNOUNCED;
+            enter(Phase.ANNOUNCED);
             core.announceMove(true, limitRanges(queue.deliveredIds()));
-            onPhaseChange.run();
         }
         if (phase == Phase.ANNOUNCED && (!hasSuccessor || (!isShutdown && elapsed >= timeouts.cancelAfterNanos()))) {
-            phase = Phase.CANCELLING;
+            enter(Phase.CANCELLING);
             cancelEvent = core.announceMove(false, new IdRangeSet());
-            onPhaseChange.run();
         }
         if (phase == Phase.CANCELLING && isCancellationCommitted()) {
-            phase = Phase.IDLE;
-            onPhaseChange.run();
+            enter(Phase.IDLE);
         }
         return phase == Phase.ANNOUNCED && core.isQuiescent();
     }

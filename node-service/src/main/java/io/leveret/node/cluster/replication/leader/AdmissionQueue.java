@@ -1,5 +1,7 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
@@ -48,6 +50,7 @@ public final class AdmissionQueue {
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
+    private final ServingState serving;
     private final AdmissionScheduler scheduler;
     private final Consumer<OriginMessage.ToLeader> leader;
     private final BooleanSupplier isThrottled;
@@ -71,17 +74,18 @@ public final class AdmissionQueue {
     private int markedCount;
 
     private long markedAtNanos;
-    private boolean isShedding;
 
     /** Publishes are held back while {@code isThrottled} is true. Call {@link #endOfBatch} when that changes. */
     AdmissionQueue(
             ReplicaComponents replica,
             LeaderCore core,
+            ServingState serving,
             Consumer<OriginMessage.ToLeader> leader,
             BooleanSupplier isThrottled) {
         this.isThrottled = isThrottled;
         this.replica = replica;
         this.core = core;
+        this.serving = serving;
         this.scheduler = replica.context().admissionScheduler;
         this.leader = leader;
         updateTargets();
@@ -293,9 +297,9 @@ public final class AdmissionQueue {
             cancelRequest();
             Object entry = dequeue();
             if (entry instanceof OriginMessage.Publish publish) {
-                isShedding = true;
+                serving.set(Reason.SHEDDING, true);
                 leader.accept(publish);
-                isShedding = false;
+                serving.set(Reason.SHEDDING, false);
             } else {
                 admit(entry);
             }
@@ -306,11 +310,6 @@ public final class AdmissionQueue {
     private static boolean isDeadLetter(Object entry) {
         return entry instanceof OriginMessage.Publish publish
                 && publish.message().publishId() != null;
-    }
-
-    /** Whether the publish that is being passed to the leader has expired, and must be rejected. */
-    boolean isShedding() {
-        return isShedding;
     }
 
     /** Releases all reserved capacity. The publishers' nodes resend queued messages to the next leader. Idempotent. */

@@ -1,7 +1,9 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.UsageSource;
-import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +40,7 @@ final class AutoDelete {
     private final SerialExecutor executor;
     private final long graceNanos;
     private final Host host;
-    private QueueMode mode;
+    private final ServingState serving;
 
     /** Whether every consumer has a session with this leader, so that no other node needs to be queried. */
     private boolean seesAllConsumers;
@@ -56,12 +58,13 @@ final class AutoDelete {
     private @Nullable Cancellable timer;
 
     /** @param graceNanos how long consumers may take to reconnect after a switchover or a promotion */
-    AutoDelete(SerialExecutor executor, QueueMode mode, long graceNanos, boolean isFirstLeader, Host host) {
+    AutoDelete(SerialExecutor executor, ServingState serving, long graceNanos, boolean isFirstLeader, Host host) {
         this.executor = executor;
-        this.mode = mode;
+        this.serving = serving;
         this.graceNanos = graceNanos;
         this.seesAllConsumers = isFirstLeader;
         this.host = host;
+        serving.watch(Operation.AUTO_DELETE, this::onServingChanged);
     }
 
     boolean seesAllConsumers() {
@@ -77,7 +80,7 @@ final class AutoDelete {
     void onLastConsumerLeft(boolean isLost) {
         cancel();
         isAwaitingConsumers = true;
-        if (mode != QueueMode.SERVING) {
+        if (!serving.allows(Operation.AUTO_DELETE)) {
             return;
         }
         if (isLost) {
@@ -90,14 +93,10 @@ final class AutoDelete {
         }
     }
 
-    /** Called when the vhost may have switched between active and passive. */
-    void configure(QueueMode newMode) {
-        if (newMode != mode) {
-            mode = newMode;
-            cancel();
-            if (isAwaitingConsumers && mode == QueueMode.SERVING) {
-                scheduleCheck(graceNanos);
-            }
+    private void onServingChanged() {
+        cancel();
+        if (isAwaitingConsumers && serving.allows(Operation.AUTO_DELETE)) {
+            scheduleCheck(graceNanos);
         }
     }
 
@@ -124,7 +123,7 @@ final class AutoDelete {
 
     /** In a passive cluster, records whether the queue is {@linkplain #isInUse in use} in the active cluster. */
     void setInUseRemotely(boolean isInUse) {
-        if (mode == QueueMode.PASSIVE) {
+        if (serving.has(Reason.PASSIVE)) {
             isAwaitingConsumers = isInUse;
         }
     }

@@ -10,6 +10,9 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ConnectionEpochs;
 import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
@@ -59,6 +62,7 @@ public final class CompactedQueue {
     private final ReplicaComponents replica;
     private final LeaderCore core;
     private final QueueLeader queue;
+    private final ServingState serving;
     private final LeaderOutput output;
     private final LiveMessages live;
     private final IndexMemory.Account memory;
@@ -73,19 +77,18 @@ public final class CompactedQueue {
     private MessageId pinnedUpTo = MessageId.ZERO;
     private long pinnedBytes;
     private int loadCount;
-    private boolean isPaused;
     private String sweepCursor = "";
     private int pinnedSweeps;
 
     private long refusedCount;
-    private boolean isLoading;
     private boolean needsReload;
     private boolean isClosed;
 
-    CompactedQueue(ReplicaComponents replica, LeaderCore core, QueueLeader queue, LeaderOutput output) {
+    CompactedQueue(ReplicaComponents replica, LeaderCore core, LeaderDriver driver, LeaderOutput output) {
         this.replica = replica;
         this.core = core;
-        this.queue = queue;
+        this.queue = driver.queue();
+        this.serving = driver.serving();
         this.output = output;
         this.live = replica.state().queue().live();
         this.memory = Objects.requireNonNull(replica.context().indexMemory.newAccount(replica.name()));
@@ -104,12 +107,16 @@ public final class CompactedQueue {
     /** Whether the index is complete and the log is writable. The routing lease rules out an isolated former leader. */
     public boolean isServing() {
         return isWritable()
-                && core.placement().isOpened()
+                && !serving.has(Reason.UNOPENED)
                 && replica.context().store.currentImage() != null;
     }
 
     private boolean isWritable() {
-        return !isClosed && !isPaused && !isLoading && !core.isRefusingPublishes();
+        return !isClosed && serving.allows(Operation.COMPACT);
+    }
+
+    private boolean isLoading() {
+        return serving.has(Reason.INDEXING);
     }
 
     /** @throws QueueUnavailableException unless the queue {@link #isServing} */
@@ -117,11 +124,6 @@ public final class CompactedQueue {
         if (!isServing()) {
             throw QueueUnavailableException.leaderChanged();
         }
-    }
-
-    /** Stops all writes except publishes, so that a switchover finds the queue at rest. */
-    void setPaused(boolean paused) {
-        isPaused = paused;
     }
 
     /** Returns a number that changes when messages have arrived other than by a write. */
@@ -268,7 +270,7 @@ public final class CompactedQueue {
     /** Whether a publish must be retried, because its fencing or its limits cannot be checked yet. */
     boolean mustDefer(Message message) {
         return replica.context().store.currentImage() == null
-                || (isLoading && (memory.isFull() || live.bytes() + message.body().length > MAX_BODY_BYTES));
+                || (isLoading() && (memory.isFull() || live.bytes() + message.body().length > MAX_BODY_BYTES));
     }
 
     /**
@@ -314,18 +316,18 @@ public final class CompactedQueue {
     }
 
     private void updateMemory() {
-        memory.update(isLoading ? live.count() : index.size(), index.keyBytes());
+        memory.update(isLoading() ? live.count() : index.size(), index.keyBytes());
     }
 
     /** Indexes all messages. Called again when older ones are merged from another replica. */
     void load() {
-        needsReload = isLoading;
-        if (!isLoading) {
-            isLoading = true;
+        needsReload = isLoading();
+        if (!isLoading()) {
+            serving.set(Reason.INDEXING, true);
             loadCount++;
             updateMemory();
             scan(copy -> addToIndex(copy.id(), copy.message()), () -> {
-                isLoading = false;
+                serving.set(Reason.INDEXING, false);
                 if (needsReload) {
                     load();
                 }
@@ -391,7 +393,7 @@ public final class CompactedQueue {
 
     /** False while an older value could come back in place of a removed one. */
     private boolean mayDropTombstones() {
-        return !isLoading && pinnedSweeps == 0 && !core.placement().hasAbandoned();
+        return !isLoading() && pinnedSweeps == 0 && !core.placement().hasAbandoned();
     }
 
     /** Removes expired values, which the queue itself does only at its head, and the keys of messages that have left. */
@@ -432,6 +434,7 @@ public final class CompactedQueue {
 
     void close() {
         isClosed = true;
+        serving.set(Reason.INDEXING, false);
         memory.update(0, 0);
         pendingWrites.forEach(write -> executor()
                 .execute(() -> write.future.completeExceptionally(QueueUnavailableException.leaderChanged())));

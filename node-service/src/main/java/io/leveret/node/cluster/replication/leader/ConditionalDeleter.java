@@ -9,6 +9,9 @@ import io.leveret.node.broker.queue.DeletionRequest.Result;
 import io.leveret.node.broker.queue.DeletionRequest.Status;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
@@ -37,26 +40,22 @@ final class ConditionalDeleter {
     private final ReplicaContext context;
     private final LeaderCore core;
     private final QueueLeader queue;
+    private final ServingState serving;
 
     private @Nullable Cancellable orphanTimer;
-    private boolean isFenced;
-    private boolean isClosed;
 
-    ConditionalDeleter(ReplicaComponents replica, LeaderCore core, QueueLeader queue) {
+    ConditionalDeleter(ReplicaComponents replica, LeaderCore core, LeaderDriver driver) {
         this.replica = replica;
         this.context = replica.context();
         this.core = core;
-        this.queue = queue;
+        this.queue = driver.queue();
+        this.serving = driver.serving();
     }
 
     void start() {
         if (QueueKind.of(replica.name()) == QueueKind.DELAY) {
             scheduleOrphanCheck(false);
         }
-    }
-
-    boolean isFenced() {
-        return isFenced;
     }
 
     /**
@@ -74,7 +73,7 @@ final class ConditionalDeleter {
     }
 
     private CompletionStage<Result> decide(DeletionRequest request, long idleNanos) {
-        if (isClosed || isFenced || context.isPaused() || !core.placement().isOpened()) {
+        if (!serving.allows(Operation.DELETE)) {
             return CompletableFuture.failedFuture(undecided());
         }
         Result result = request.evaluate(queue.counts(), queue.statistics().pendingDeadLetters());
@@ -87,14 +86,18 @@ final class ConditionalDeleter {
         } else if (request.ifEmpty() && mayLackMessages()) {
             return CompletableFuture.completedFuture(new Result(Status.INCOMPLETE, 0));
         }
-        isFenced = true;
+        serving.set(Reason.FENCED, true);
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         propose(request, deleted);
         return deleted.thenApply(ignored -> result);
     }
 
+    private @Nullable QueuePlacement placement() {
+        return context.store.cluster().placement(replica.incarnation());
+    }
+
     private boolean mayLackMessages() {
-        QueuePlacement placement = context.store.cluster().placement(replica.incarnation());
+        QueuePlacement placement = placement();
         return placement != null && !placement.awaitedForMerge().isEmpty();
     }
 
@@ -107,12 +110,12 @@ final class ConditionalDeleter {
                         (outcome, failure) -> {
                             if (failure == null && !outcome.isRefused()) {
                                 deleted.complete(null);
-                            } else if (failure != null && !isClosed) {
+                            } else if (failure != null && !serving.has(Reason.CLOSED)) {
                                 // The command may still be applied, so the fence must stay until there is an outcome.
                                 replica.executor().schedule(() -> propose(request, deleted), RETRY_NANOS);
                             } else {
                                 // A refused retry may follow an attempt that has deleted the queue.
-                                isFenced = context.store.cluster().placement(replica.incarnation()) == null;
+                                serving.set(Reason.FENCED, placement() == null);
                                 deleted.completeExceptionally(undecided());
                             }
                         },
@@ -141,7 +144,6 @@ final class ConditionalDeleter {
     }
 
     void close() {
-        isClosed = true;
         if (orphanTimer != null) {
             orphanTimer.cancel();
         }

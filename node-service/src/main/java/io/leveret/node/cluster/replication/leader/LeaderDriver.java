@@ -2,104 +2,88 @@ package io.leveret.node.cluster.replication.leader;
 
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.PlannedMove;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyHandler;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the {@link LeaderCore} and {@link QueueLeader} while this node leads a queue. Decides when they accept
- * publishes and deliver, based on the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a majority.
- * Deterministic; owned by the queue's executor.
+ * Drives the {@link LeaderCore} and {@link QueueLeader} while this node leads a queue. Owns the
+ * {@link ServingState}, which says when they hold back. Deterministic; owned by the queue's executor.
  */
 public final class LeaderDriver {
+    private final ServingState serving = new ServingState();
     private final LeaderCore core;
     private final QueueLeader queue;
     private final QueueCopyHandler.MessageReader reader;
     private final PlannedMove plannedMove;
-    private final BooleanSupplier isDeliveryStopped;
 
     /** Serves a passive cluster's requests to copy this queue. Created on the first request. */
     private @Nullable QueueCopyHandler copyHandler;
 
-    private QueueMode mode;
-    private boolean isPaused;
-
-    /**
-     * @param isDeliveryStopped whether deliveries have stopped for a node shutdown; call {@link #updateServingState}
-     *     when it changes
-     */
     public LeaderDriver(
             LeaderCore core,
-            QueueLeader queue,
+            Function<ServingState, QueueLeader> queueFactory,
             QueueCopyHandler.MessageReader reader,
-            QueueMode mode,
-            PlannedMove.Timeouts moveTimeouts,
-            BooleanSupplier isDeliveryStopped) {
+            PlannedMove.Timeouts moveTimeouts) {
+        serving.set(Reason.UNOPENED, !core.placement().isOpened());
         this.core = core;
-        this.queue = queue;
+        this.queue = queueFactory.apply(serving);
         this.reader = reader;
-        this.mode = mode;
-        this.isDeliveryStopped = isDeliveryStopped;
-        this.plannedMove = new PlannedMove(core, queue, this::updateServingState, moveTimeouts);
+        this.plannedMove = new PlannedMove(core, queue, serving, moveTimeouts);
     }
 
-    /** @param paused see {@link #setPaused} */
-    public void start(boolean paused, DuplicateSettings duplicates) {
+    public void start(DuplicateSettings duplicates) {
         core.start();
         queue.configure(duplicates);
         queue.start();
-        setPaused(paused);
+    }
+
+    public ServingState serving() {
+        return serving;
+    }
+
+    public QueueLeader queue() {
+        return queue;
     }
 
     public PlannedMove plannedMove() {
         return plannedMove;
     }
 
-    public QueueMode mode() {
-        return mode;
-    }
-
     /** Called when the vhost may have switched between active and passive. */
-    public void configure(QueueMode newMode) {
-        if (mode != newMode) {
-            mode = newMode;
-            updateServingState();
-        }
+    public void configure(QueueMode mode) {
+        serving.set(Reason.PASSIVE, mode == QueueMode.PASSIVE);
+        serving.set(Reason.SWITCHOVER, mode == QueueMode.PAUSED);
     }
 
-    /** Pauses the leader when the node loses the majority, and resumes it afterwards. */
-    public void setPaused(boolean paused) {
-        isPaused = paused;
-        updateServingState();
-    }
-
-    /** Stops or resumes publishes and deliveries according to the current state. */
-    public void updateServingState() {
-        core.setRefusingPublishes(isPaused || !plannedMove.mayPublish());
-        if (isPaused || mode != QueueMode.SERVING || !plannedMove.mayDeliver() || isDeliveryStopped.getAsBoolean()) {
-            queue.stopServing();
-        } else {
-            queue.startServing();
-        }
+    /** See {@link LeaderCore#updatePlacement}. */
+    public boolean updatePlacement(ReplicaSet placement) {
+        boolean isLeading = core.updatePlacement(placement);
+        serving.set(Reason.UNOPENED, !core.placement().isOpened());
+        return isLeading;
     }
 
     /**
-     * Handles a message from a publisher's node. A queue in a passive vhost has the sender retry. A nack would lose the
-     * dead letters from a queue that has already applied the vhost's promotion to active.
+     * Handles a message from a publisher's node, or has that node retry it. A nack would lose the dead letters from a
+     * queue that has already applied the promotion of a passive vhost.
      */
     public void onOriginMessage(OriginMessage.ToLeader message) {
-        if (mode == QueueMode.PASSIVE) {
-            core.refuse(message);
-        } else {
+        if (serving.allows(Operation.PUBLISH)) {
             core.onMessage(message);
+        } else {
+            core.refuse(message);
         }
     }
 
@@ -107,7 +91,7 @@ public final class LeaderDriver {
     public void handleCopyRequest(
             QueueCopyRequest request, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> callback) {
         if (copyHandler == null) {
-            copyHandler = new QueueCopyHandler(core, queue, reader, this::mode);
+            copyHandler = new QueueCopyHandler(core, queue, reader, serving);
         }
         copyHandler.handle(request, budget, nowNanos, callback);
     }

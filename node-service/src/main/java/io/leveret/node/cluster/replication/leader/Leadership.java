@@ -22,6 +22,9 @@ import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.RecentMessages;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.replication.context.BackfillReader;
 import io.leveret.node.cluster.replication.context.QueuePolicy;
@@ -78,6 +81,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final FlushScheduler flushScheduler;
     private final BackfillReader backfillReader;
     private final LeaderDriver driver;
+    private final ServingState serving;
     private final AdmissionQueue admission;
     private final QueueDeleter deleter;
     private final ConditionalDeleter conditionalDeleter;
@@ -90,7 +94,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private @Nullable ConfirmTrace trace;
     private @Nullable CompactedQueue compacted;
 
-    private boolean isClosed;
     private boolean isConsumerLost;
 
     public Leadership(ReplicaComponents replica, ReplicaSet placement, QueuePolicy policy) {
@@ -110,49 +113,48 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.statusReporter = new ReplicationStatusReporter(replica, core, windows);
         this.recentMessages = new RecentMessages(core, replica.executor());
-        this.queue = new QueueLeader(
-                new LeaderDependencies(
-                        replica.executor(),
-                        context.clock,
-                        context.settings.limits(),
-                        state.queue(),
-                        this::appendToLog,
-                        (requests, callback) -> disk.read(
-                                requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
-                        context.deliveryMemory(),
-                        createDeadLetterSink(placement),
-                        context.keyMemory,
-                        inheritance,
-                        this),
-                policy.queue());
+        this.driver = new LeaderDriver(
+                core,
+                servingState -> new QueueLeader(dependencies(servingState, placement, inheritance), policy.queue()),
+                (entries, onRead) ->
+                        disk.readCopies(entries, copies -> replica.executor().run(() -> onRead.accept(copies))),
+                PlannedMove.DEFAULT_TIMEOUTS);
+        this.queue = driver.queue();
+        this.serving = driver.serving();
         queue.ledger().attach(context.outcomes.newRecorder(replica.name()), placement.isOpened());
         this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
         this.bodyRepairer = new CorruptBodyRepairer(replica, core, this);
-        this.driver = new LeaderDriver(
-                core,
-                queue,
-                (entries, onRead) ->
-                        disk.readCopies(entries, copies -> replica.executor().run(() -> onRead.accept(copies))),
-                policy.mode(),
-                PlannedMove.DEFAULT_TIMEOUTS,
-                () -> context.deliveredIdsFile.isRecorded(replica.generation()));
         // A refused publish is nacked immediately, so delayed confirms would not throttle its publisher.
         this.admission = new AdmissionQueue(
                 replica,
                 core,
+                serving,
                 this::handleOriginMessage,
                 () -> core().isDelayingTransients() && queue().storesRefusedPublishes());
-        this.deleter = new QueueDeleter(replica, queue, placement.epoch());
-        this.conditionalDeleter = new ConditionalDeleter(replica, core, queue);
+        this.deleter = new QueueDeleter(replica, driver, placement.epoch());
+        this.conditionalDeleter = new ConditionalDeleter(replica, core, driver);
         // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
         this.autoDelete = new AutoDelete(
-                replica.executor(),
-                policy.mode(),
-                context.settings.autoDeleteGraceNanos(),
-                placement.isOpened(),
-                deleter);
+                replica.executor(), serving, context.settings.autoDeleteGraceNanos(), placement.isOpened(), deleter);
         this.flushScheduler = new FlushScheduler(replica, streams, core);
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
+    }
+
+    private LeaderDependencies dependencies(ServingState servingState, ReplicaSet placement, Inheritance inheritance) {
+        return new LeaderDependencies(
+                replica.executor(),
+                context.clock,
+                context.settings.limits(),
+                replica.state().queue(),
+                servingState,
+                this::appendToLog,
+                (requests, callback) ->
+                        disk.read(requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
+                context.deliveryMemory(),
+                createDeadLetterSink(placement),
+                context.keyMemory,
+                inheritance,
+                this);
     }
 
     private DeadLetterSink createDeadLetterSink(ReplicaSet placement) {
@@ -177,7 +179,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         restoreHandler.start();
         conditionalDeleter.start();
         configureQueue(policy);
-        driver.start(context.isPaused(), policy.duplicates());
+        serving.set(Reason.NO_MAJORITY, context.isMajorityLost());
+        serving.set(Reason.SHUTDOWN, context.deliveredIdsFile.isRecorded(replica.generation()));
+        driver.start(policy.duplicates());
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
         if (!core.placement().isOpened() && queue.beginClaimWait()) {
@@ -227,6 +231,15 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return core;
     }
 
+    public ServingState serving() {
+        return serving;
+    }
+
+    /** See {@link LeaderCore#updatePlacement}. */
+    public boolean updatePlacement(ReplicaSet placement) {
+        return driver.updatePlacement(placement);
+    }
+
     /** Applies a change of the policy, arguments or configuration. */
     public void configure(QueuePolicy policy) {
         core.configure(policy.replication());
@@ -234,26 +247,22 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         queue.configure(policy.duplicates());
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         configureQueue(policy);
-        driver.configure(policy.mode());
-        autoDelete.configure(policy.mode());
     }
 
     private void configureQueue(QueuePolicy policy) {
-        queue.setPaused(policy.isPaused());
+        driver.configure(policy.mode());
+        serving.set(Reason.PAUSED, policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
         if (policy.mode() == QueueMode.PASSIVE) {
             queue.ledger().markAsCopy();
         }
         setCompacting(policy.mode() != QueueMode.PASSIVE
                 && QueueKind.of(replica.name()).isCompacted());
-        if (compacted != null) {
-            compacted.setPaused(policy.mode() == QueueMode.PAUSED);
-        }
     }
 
     private void setCompacting(boolean isEnabled) {
         if (isEnabled && compacted == null) {
-            compacted = new CompactedQueue(replica, core, queue, this);
+            compacted = new CompactedQueue(replica, core, driver, this);
         } else if (!isEnabled && compacted != null) {
             compacted.close();
             compacted = null;
@@ -265,10 +274,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void handleOriginMessage(OriginMessage.ToLeader message) {
-        if (conditionalDeleter.isFenced()
-                || (compacted != null
-                        && message instanceof OriginMessage.Publish next
-                        && compacted.mustDefer(next.message()))) {
+        if (compacted != null && message instanceof OriginMessage.Publish next && compacted.mustDefer(next.message())) {
             core.refuse(message);
             return;
         }
@@ -285,15 +291,18 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     public void restore(RestorePage page, CompletableFuture<RestorePage.Progress> future) {
-        if (conditionalDeleter.isFenced()) {
-            future.completeExceptionally(new QueueUnavailableException("the queue is being deleted"));
-        } else if (driver.mode() == QueueMode.SERVING) {
+        if (serving.allows(Operation.RESTORE) && (compacted == null || compacted.isServing())) {
             restoreHandler.put(page, compacted, future);
             replica.endOfBatchTask().schedule();
-        } else {
-            future.completeExceptionally(new QueueUnavailableException(
-                    VhostReplicationState.passiveMessage(replica.name().vhost())));
+            return;
         }
+        String cause = "its leader is moving, or has no majority of the cluster";
+        if (serving.has(Reason.FENCED)) {
+            cause = "the queue is being deleted";
+        } else if (serving.has(Reason.PASSIVE) || serving.has(Reason.SWITCHOVER)) {
+            cause = VhostReplicationState.passiveMessage(replica.name().vhost());
+        }
+        future.completeExceptionally(new QueueUnavailableException(cause));
     }
 
     /** See {@link LeaderDriver#handleCopyRequest}. */
@@ -322,6 +331,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         disk.readCopies(
                 page.messages(),
                 copies -> replica.executor().run(() -> {
+                    boolean isClosed = serving.has(Reason.CLOSED);
                     if (isClosed
                             || !page.isFullyRead(copies, core.state().queue().live())) {
                         callback.accept(new QueueCopyResponse.Refused(
@@ -368,7 +378,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void checkLag() {
-        if (!isClosed) {
+        if (!serving.has(Reason.CLOSED)) {
             core.checkLag();
             scheduleLagCheck();
         }
@@ -410,15 +420,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return statusReporter.status();
     }
 
-    /** Pauses this leader when the node loses the majority, and resumes it afterwards. */
-    public void setPaused(boolean paused) {
-        driver.setPaused(paused);
-    }
-
     /** Stops delivering and records the delivered ids for the next startup. See {@code DeliveredIdsFile}. */
     public void stopDeliveries() {
         context.deliveredIdsFile.recordDelivered(replica.generation(), epoch(), queue.deliveredIds());
-        driver.updateServingState();
+        serving.set(Reason.SHUTDOWN, true);
     }
 
     public PlannedMove plannedMove() {
@@ -442,7 +447,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     public void close() {
-        isClosed = true;
+        serving.set(Reason.CLOSED, true);
         setCompacting(false);
         flushScheduler.close();
         admission.close();
@@ -473,12 +478,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */
     public boolean isDeletionPending() {
-        return isDeleting() || autoDelete.isDecisionPending();
-    }
-
-    /** Returns whether this leader has proposed to delete the queue, and therefore accepts no subscriptions. */
-    public boolean isDeleting() {
-        return deleter.isDeleting() || conditionalDeleter.isFenced();
+        return !serving.allows(Operation.CONSUME) || autoDelete.isDecisionPending();
     }
 
     /** See {@link ConditionalDeleter#deleteIf}. */
@@ -570,8 +570,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
-
-        if (admission.isShedding()) {
+        if (!serving.allows(Operation.ACCEPT)) {
             queue.ledger().onDeclined(MessageOutcome.OVERLOADED, message);
             return null;
         }

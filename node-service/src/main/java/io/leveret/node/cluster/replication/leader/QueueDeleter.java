@@ -7,6 +7,8 @@ import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.DeletionLog;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
@@ -31,34 +33,29 @@ final class QueueDeleter implements AutoDelete.Host {
     private final ReplicaComponents replica;
     private final ReplicaContext context;
     private final QueueLeader queue;
+    private final ServingState serving;
     private final long epoch;
     private boolean isCheckingExpiry;
-    private boolean isDeleting;
+    private boolean isAutoDeleted;
     /** Timeout for a proposal to delete the expired queue. Non-null while the proposal may still be applied. */
     private @Nullable Cancellable expiryTimer;
-
-    private boolean isClosed;
 
     /** The end of the log when pending dead letters first postponed the deletion, or null. */
     private @Nullable MessageId postponedAt;
 
     private long deliveriesWhenPostponed;
 
-    QueueDeleter(ReplicaComponents replica, QueueLeader queue, long epoch) {
+    QueueDeleter(ReplicaComponents replica, LeaderDriver driver, long epoch) {
         this.replica = replica;
         this.context = replica.context();
-        this.queue = queue;
+        this.queue = driver.queue();
+        this.serving = driver.serving();
         this.epoch = epoch;
-    }
-
-    /** Returns whether a deletion has been proposed. */
-    boolean isDeleting() {
-        return isDeleting || expiryTimer != null;
     }
 
     /** Called when the leader has seen no use of the queue for its expiry period. */
     void onExpired() {
-        if (isCheckingExpiry || isDeleting() || postponeForDeadLetters()) {
+        if (isCheckingExpiry || serving.has(Reason.DELETING) || postponeForDeadLetters()) {
             return;
         }
         isCheckingExpiry = true;
@@ -77,7 +74,13 @@ final class QueueDeleter implements AutoDelete.Host {
     /** Proposes to delete the expired queue. If that fails, the queue stays in service until it expires again. */
     private void proposeExpiry() {
         context.proposals.expire(replica.incarnation(), epoch);
-        expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);
+        serving.set(Reason.DELETING, true);
+        expiryTimer = replica.executor().schedule(this::onExpiryTimedOut, PROPOSAL_TIMEOUT_NANOS);
+    }
+
+    private void onExpiryTimedOut() {
+        expiryTimer = null;
+        serving.set(Reason.DELETING, isAutoDeleted);
     }
 
     /** Called when a client declares the queue, after which a deletion must also wait for newer dead letters. */
@@ -112,7 +115,7 @@ final class QueueDeleter implements AutoDelete.Host {
         context.usageSource()
                 .idleNanos(replica.incarnation())
                 .thenAccept(idle -> replica.executor().execute(() -> {
-                    if (!isClosed) {
+                    if (!serving.has(Reason.CLOSED)) {
                         callback.accept(idle);
                     }
                 }));
@@ -123,7 +126,8 @@ final class QueueDeleter implements AutoDelete.Host {
         if (hasWaited) {
             context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
         }
-        isDeleting = true;
+        isAutoDeleted = true;
+        serving.set(Reason.DELETING, true);
         context.proposals.delete(replica.incarnation(), epoch);
     }
 
@@ -138,7 +142,7 @@ final class QueueDeleter implements AutoDelete.Host {
         MessageOutcome outcome = MessageOutcome.QUEUE_DELETED;
         if (expiryTimer != null) {
             outcome = MessageOutcome.QUEUE_EXPIRED;
-        } else if (isDeleting || lastImage.owner(replica.name()) != null) {
+        } else if (isAutoDeleted || lastImage.owner(replica.name()) != null) {
             outcome = MessageOutcome.QUEUE_AUTO_DELETED;
         } else if (!notice.delta().nodes().isEmpty()) {
             outcome = MessageOutcome.QUEUE_LOST;
@@ -147,7 +151,6 @@ final class QueueDeleter implements AutoDelete.Host {
     }
 
     void close() {
-        isClosed = true;
         if (expiryTimer != null) {
             expiryTimer.cancel();
         }

@@ -60,11 +60,6 @@ public final class RestoreHandler {
     }
 
     void put(RestorePage page, @Nullable CompactedQueue compacted, CompletableFuture<Progress> future) {
-        if (core.isRefusingPublishes() || (compacted != null && !compacted.isServing())) {
-            future.completeExceptionally(
-                    new QueueUnavailableException("its leader is moving, or has no majority of the cluster"));
-            return;
-        }
         long restoredCount = RestorePublishIds.restoredCount(core.state(), page.restoreId());
         long index = restoredCount + 1 - page.firstNumber();
         for (; index >= 0 && index < page.messages().size(); index++) {

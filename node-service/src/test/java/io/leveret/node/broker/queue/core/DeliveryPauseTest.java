@@ -16,7 +16,7 @@ class DeliveryPauseTest {
     private final LeaderFixture queue = new LeaderFixture(QueueSettings.NONE, Long.MAX_VALUE, 0);
 
     private void setPaused(boolean isPaused) {
-        queue.inside(() -> queue.leader.setPaused(isPaused));
+        queue.set(ServingState.Reason.PAUSED, isPaused);
     }
 
     @Test

@@ -538,9 +538,9 @@ class FlowObserverTest {
 
     @Test
     void aQueueInATimedPauseHasNoDiagnosis() {
-        queue.inside(() -> queue.leader.setPaused(true));
+        queue.set(ServingState.Reason.PAUSED, true);
         neverDiagnosed(600, second -> publish(5));
-        queue.inside(() -> queue.leader.setPaused(false));
+        queue.set(ServingState.Reason.PAUSED, false);
         neverDiagnosed(60, second -> {});
 
         assertThat(text()).isEqualTo("no consumer for at least 1 minute");
@@ -548,9 +548,9 @@ class FlowObserverTest {
 
     @Test
     void aPassiveQueueHasNoDiagnosis() {
-        queue.inside(queue.leader::stopServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         neverDiagnosed(600, second -> publish(5));
-        queue.inside(queue.leader::startServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, false);
         neverDiagnosed(60, second -> {});
 
         assertThat(text()).isEqualTo("no consumer for at least 1 minute");

@@ -45,6 +45,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     final ResidentBodies bodies;
     DeadLetterSink sink = this::openForwarder;
     QueueLeader leader;
+    ServingState serving;
     long epoch = 1;
     long index;
     long nextPosition = 1;
@@ -88,13 +89,14 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         MessageId last = new MessageId(epoch, index);
         epoch++;
         index = 0;
-
+        serving = new ServingState();
         leader = new QueueLeader(
                 new LeaderDependencies(
                         loop,
                         loop,
                         BatchLimits.DEFAULT,
                         state,
+                        serving,
                         this,
                         this,
                         memory,
@@ -189,6 +191,10 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     void inside(Runnable task) {
         loop.inside(task);
         ManualExecutor.settle(loop, farLoop);
+    }
+
+    void set(ServingState.Reason reason, boolean applies) {
+        inside(() -> serving.set(reason, applies));
     }
 
     Client consume(int prefetch) {

@@ -160,12 +160,12 @@ class MessageRemoverTest {
     void overdueDelayedMessagesLeaveInOrderAcrossTurns() {
         queue.configure(DelayQueue.of(
                 new ExchangeDefinition(ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of())));
-        queue.inside(queue.leader::stopServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         for (int delay = 3_000; delay > 0; delay--) {
             publish(delayed(String.valueOf(delay), delay));
         }
         queue.loop.advanceMillis(4_000);
-        queue.inside(queue.leader::startServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, false);
         while (!queue.targets.isEmpty()) {
             queue.inside(queue.targets.remove());
         }
@@ -186,11 +186,11 @@ class MessageRemoverTest {
 
     @Test
     void aPausedLeaderExpiresNothing() {
-        queue.inside(() -> queue.leader.stopServing());
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         publish(expiring("a", "10"));
         queue.loop.advanceMillis(100);
         assertThat(queue.state.live().count()).isEqualTo(1);
-        queue.inside(() -> queue.leader.startServing());
+        queue.set(ServingState.Reason.NO_MAJORITY, false);
         assertThat(queue.state.live().count()).isZero();
     }
 

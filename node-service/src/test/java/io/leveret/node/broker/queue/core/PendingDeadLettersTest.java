@@ -288,11 +288,11 @@ class PendingDeadLettersTest {
     @Test
     void copiedDeadLetterLeavesAfterPromotion() {
         StoredQueue target = declare("q", Map.of());
-        source.inside(source.leader::stopServing);
+        source.set(ServingState.Reason.NO_MAJORITY, true);
         source.publish("a");
         source.inside(() -> source.leader.restoreRequeues(source.state.live().ids(), new RequeueState(0, RequeueState.Death.REJECTED)));
         assertThat(target.messages).isEmpty();
-        source.inside(source.leader::startServing);
+        source.set(ServingState.Reason.NO_MAJORITY, false);
         assertThat(bodies(target)).containsExactly("a");
     }
 

@@ -100,11 +100,11 @@ class QueueExpiryTest {
     @Test
     void aPausedLeaderStartsTheTimeAgain() {
         queue.loop.advanceMillis(900);
-        queue.inside(queue.leader::stopServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         queue.inside(() -> queue.leader.counts());
         queue.loop.advanceMillis(10_000);
         assertThat(queue.expired).isZero();
-        queue.inside(queue.leader::startServing);
+        queue.set(ServingState.Reason.NO_MAJORITY, false);
         expectExpiryIn(EXPIRES_MILLIS);
     }
 

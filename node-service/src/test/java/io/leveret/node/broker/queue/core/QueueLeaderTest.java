@@ -396,7 +396,7 @@ class QueueLeaderTest {
         Client client = queue.consume(1);
         Client getter = queue.client(passive(false), queue.loop);
         queue.publish("a", "b");
-        queue.inside(() -> queue.leader.stopServing());
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         List<Throwable> failures = new ArrayList<>();
         queue.inside(() -> queue.leader.get(getter.subscription).whenComplete((left, e) -> failures.add(e)));
         queue.inside(() -> queue.leader.close());
@@ -421,10 +421,10 @@ class QueueLeaderTest {
     @Test
     void aPausedLeaderDeliversNothing() {
         Client client = queue.consume(0);
-        queue.inside(() -> queue.leader.stopServing());
+        queue.set(ServingState.Reason.NO_MAJORITY, true);
         queue.publish("a");
         assertThat(client.got).isEmpty();
-        queue.inside(() -> queue.leader.startServing());
+        queue.set(ServingState.Reason.NO_MAJORITY, false);
         assertThat(client.got).containsExactly("1:a");
     }
 

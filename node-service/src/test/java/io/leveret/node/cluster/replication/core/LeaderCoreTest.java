@@ -183,18 +183,15 @@ class LeaderCoreTest {
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
         it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 2, 1, 1, 0, message, false));
         it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 4, 1, 1, 1, 0, message, false));
-        it.core.setRefusingPublishes(true);
-        it.publish(1, true);
-        assertThat(it.taken()).containsExactly("not leader 2", "not leader 1", "not leader 1");
+        assertThat(it.taken()).containsExactly("not leader 2", "not leader 1");
         assertThat(it.state.end()).isEqualTo(MessageId.ZERO);
     }
 
     @Test
     void aRefusalEndsTheSession() {
         LeaderFixture it = leader();
-        it.core.setRefusingPublishes(true);
-        it.publish(1, true);
-        it.core.setRefusingPublishes(false);
+        Message message = new Message("x", "q", new byte[2], new byte[1], true);
+        it.core.refuse(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 0, message, false));
         it.publish(2, true);
         assertThat(it.taken()).as("otherwise 1 would come after 2").containsExactly("not leader 1", "not leader 1");
         assertThat(it.state.end()).isEqualTo(MessageId.ZERO);

@@ -2,8 +2,9 @@ package io.leveret.node.cluster.replication.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.UsageSource;
-import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.runtime.ManualExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ class AutoDeleteTest implements AutoDelete.Host {
 
     private final ManualExecutor loop = new ManualExecutor();
     private final ArrayDeque<LongConsumer> queries = new ArrayDeque<>();
+    private final ServingState serving = new ServingState();
     private boolean hasConsumers;
     private boolean hasDeadLetters;
     private boolean isDeleted;
@@ -41,7 +43,7 @@ class AutoDeleteTest implements AutoDelete.Host {
     }
 
     private AutoDelete leader(boolean isFirst) {
-        return new AutoDelete(loop, QueueMode.SERVING, TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS), isFirst, this);
+        return new AutoDelete(loop, serving, TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS), isFirst, this);
     }
 
     @Test
@@ -89,7 +91,7 @@ class AutoDeleteTest implements AutoDelete.Host {
     void aSwitchoverVoidsTheQuery() {
         AutoDelete queue = leader(false);
         queue.onLastConsumerLeft(false);
-        queue.configure(QueueMode.PAUSED);
+        serving.set(Reason.SWITCHOVER, true);
         queries.remove().accept(0);
         assertThat(isDeleted).isFalse();
     }

@@ -33,7 +33,6 @@ import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
-import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;
@@ -51,7 +50,6 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
     final LeaderCore core;
     final QueueLeader queue;
     final LeaderDriver driver;
-    boolean isShutDown;
     int deliveries;
     int deadLetters;
     int refusals;
@@ -68,28 +66,27 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
         // After a planned move, a queue with a single active consumer waits for claims even if it is empty.
         Map<String, Object> singleActive = new HashMap<>(arguments);
         singleActive.put("x-single-active-consumer", true);
-        queue = new QueueLeader(
-                new LeaderDependencies(
-                        executor,
-                        executor,
-                        BatchLimits.DEFAULT,
-                        state.queue(),
-                        core,
-                        (requests, callback) -> {},
-                        DeliveryMemory.standalone(),
-                        store -> new ManualForwarder(executor, store, (id, message, confirm) -> deadLetters++),
-                        new KeyMemory(0),
-                        new Inheritance(MessageId.ZERO, null, MessageId.ZERO, Long.MAX_VALUE, true),
-                        this),
-                QueueSettings.of(singleActive, Map.of()));
         driver = new LeaderDriver(
                 core,
-                queue,
+                serving -> new QueueLeader(
+                        new LeaderDependencies(
+                                executor,
+                                executor,
+                                BatchLimits.DEFAULT,
+                                state.queue(),
+                                serving,
+                                core,
+                                (requests, callback) -> {},
+                                DeliveryMemory.standalone(),
+                                store -> new ManualForwarder(executor, store, (id, message, confirm) -> deadLetters++),
+                                new KeyMemory(0),
+                                new Inheritance(MessageId.ZERO, null, MessageId.ZERO, Long.MAX_VALUE, true),
+                                this),
+                        QueueSettings.of(singleActive, Map.of())),
                 (messages, callback) -> {},
-                QueueMode.SERVING,
-                PlannedMove.DEFAULT_TIMEOUTS,
-                () -> isShutDown);
-        inBatch(() -> driver.start(false, new DuplicateSettings(DuplicateSettings.Claims.AFTER_MOVES, null)));
+                PlannedMove.DEFAULT_TIMEOUTS);
+        queue = driver.queue();
+        inBatch(() -> driver.start(new DuplicateSettings(DuplicateSettings.Claims.AFTER_MOVES, null)));
     }
 
     void inBatch(Runnable task) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
@@ -91,8 +92,8 @@ class LeaderDriverTest {
             switch (situation) {
                 case "serving", "unopened" -> {}
                 case "claims" -> leader.queue.beginClaimWait();
-                case "no majority" -> driver.setPaused(true);
-                case "paused" -> leader.queue.setPaused(true);
+                case "no majority" -> driver.serving().set(Reason.NO_MAJORITY, true);
+                case "paused" -> driver.serving().set(Reason.PAUSED, true);
                 case "switchover" -> driver.configure(QueueMode.PAUSED);
                 case "passive" -> driver.configure(QueueMode.PASSIVE);
                 case "move draining" -> Seams.startMove(driver.plannedMove());
@@ -100,10 +101,7 @@ class LeaderDriverTest {
                     Seams.startMove(driver.plannedMove());
                     Seams.advanceMove(driver.plannedMove(), situation.equals("move announced"));
                 }
-                case "shutdown" -> {
-                    leader.isShutDown = true;
-                    driver.updateServingState();
-                }
+                case "shutdown" -> driver.serving().set(Reason.SHUTDOWN, true);
                 default -> throw new IllegalArgumentException(situation);
             }
         });

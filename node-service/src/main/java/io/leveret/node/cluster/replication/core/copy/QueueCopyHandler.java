@@ -5,6 +5,9 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.core.BackfillSelector;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderLog;
@@ -18,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,21 +45,20 @@ public final class QueueCopyHandler {
     private final LeaderLog log;
     private final QueueLeader queue;
     private final MessageReader reader;
-    private final Supplier<QueueMode> mode;
+    private final ServingState serving;
 
     /** Sources by session id, least recently used first. */
     private final Map<Long, QueueCopySource> sources = new LinkedHashMap<>(2, 1, true);
 
     private final ArrayDeque<PendingPut> pendingPuts = new ArrayDeque<>(0);
     private @Nullable QueueCopySink sink;
-    private boolean isClosed;
 
-    public QueueCopyHandler(LeaderCore core, QueueLeader queue, MessageReader reader, Supplier<QueueMode> mode) {
+    public QueueCopyHandler(LeaderCore core, QueueLeader queue, MessageReader reader, ServingState serving) {
         this.core = core;
         this.log = core.log();
         this.queue = queue;
         this.reader = reader;
-        this.mode = mode;
+        this.serving = serving;
         log.setEventListener(this::onEventApplied);
     }
 
@@ -87,13 +88,17 @@ public final class QueueCopyHandler {
         }
     }
 
-    /** Returns whether all inherited events are committed, and the leader is not refusing publishes. */
+    /** Returns whether all inherited events are committed, and the leader may copy. */
     private boolean isLeaderReady() {
         MessageId committed = log.committed();
-        return log.placement().isOpened()
-                && !core.isRefusingPublishes()
+        return serving.allows(Operation.COPY)
                 && (committed.epoch() == log.epoch()
                         || committed.equals(log.state().end()));
+    }
+
+    private QueueMode mode() {
+        QueueMode activeMode = serving.has(Reason.SWITCHOVER) ? QueueMode.PAUSED : QueueMode.SERVING;
+        return serving.has(Reason.PASSIVE) ? QueueMode.PASSIVE : activeMode;
     }
 
     private QueueCopyResponse handleCompare(QueueCopyRequest.Compare compare, long now) {
@@ -130,11 +135,12 @@ public final class QueueCopyHandler {
             // A switchover must wait until messages that an unclean promotion left on other replicas are merged.
             boolean isQuiescent = core.isQuiescent()
                     && !queue.hasDeadLettersAtRisk()
-                    && (mode.get() != QueueMode.PAUSED || log.unmergedReplicas().isEmpty());
+                    && (!serving.has(Reason.SWITCHOVER)
+                            || log.unmergedReplicas().isEmpty());
             callback.accept(
-                    isClosed || source.isInvalid()
+                    serving.has(Reason.CLOSED) || source.isInvalid()
                             ? new QueueCopyResponse.SessionEnded()
-                            : source.buildBatch(copies, isQuiescent ? mode.get() : QueueMode.SERVING));
+                            : source.buildBatch(copies, isQuiescent ? mode() : QueueMode.SERVING));
         };
         if (pull.wantsRequeues()) {
             source.reserveRequeues(budget);
@@ -148,7 +154,7 @@ public final class QueueCopyHandler {
     }
 
     private QueueCopyResponse handleSurvey(QueueCopyRequest.Survey survey, long now) {
-        if (survey.from().equals(MessageId.ZERO) && mode.get() == QueueMode.PASSIVE) {
+        if (survey.from().equals(MessageId.ZERO) && serving.has(Reason.PASSIVE)) {
             sink = new QueueCopySink(survey.session(), log, queue);
             sink.lastUsedNanos = now;
         }
@@ -159,12 +165,12 @@ public final class QueueCopyHandler {
                 pageIds.isEmpty() ? survey.from() : pageIds.last(),
                 pageIds,
                 pageIds.rangeCount() == live.rangeCount(),
-                mode.get());
+                mode());
     }
 
     private void handlePut(QueueCopyRequest.Put put, long now, Consumer<QueueCopyResponse> callback) {
         QueueCopySink current = sink;
-        if (mode.get() != QueueMode.PASSIVE) {
+        if (!serving.has(Reason.PASSIVE)) {
             callback.accept(new QueueCopyResponse.Refused("it is not passive"));
         } else if (current == null || current.session != put.session() || current.isInvalid()) {
             callback.accept(new QueueCopyResponse.SessionEnded());
@@ -214,7 +220,6 @@ public final class QueueCopyHandler {
 
     /** Ends the pending requests when the leadership ends. */
     public void close() {
-        isClosed = true;
         pendingPuts.forEach(put -> put.callback.accept(new QueueCopyResponse.SessionEnded()));
         pendingPuts.clear();
     }
