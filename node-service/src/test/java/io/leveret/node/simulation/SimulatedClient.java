@@ -226,7 +226,7 @@ final class SimulatedClient {
 
     void tick(long now) {
         for (Channel each : List.copyOf(channels.values())) {
-            each.core.retry();
+            each.core.openSession();
             each.core.tick(now);
         }
     }

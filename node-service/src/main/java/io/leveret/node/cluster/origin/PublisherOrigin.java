@@ -212,7 +212,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     private void retry() {
         isRetrying = false;
-        core.retry();
+        core.openSession();
     }
 
     void onDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {

@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     ▲                                                             │
  *     └── another leader, epoch or connection · NotLeader ──────────┘
  * publish, settle ──► result from the queue · deadline passed: nack · queue deleted: ack
- * closed  ──► once nothing is pending: send Close, await its result, then finish
+ * ACTIVE ──close──► CLOSING ──nothing pending──► CLOSE_SENT (again in each session) ──result · deadline──► FINISHED
  * </pre>
  *
  * Owned by the channel's executor. Time is supplied by the caller. Memory is bounded by the channel's limit on
@@ -56,26 +57,31 @@ public final class OriginCore {
     private long epoch;
     private long connection;
     private long session;
-    private boolean isOpen;
-    private boolean isClosing;
-    private boolean isCloseSent;
-    private boolean isFinished;
-    private boolean isDeleted;
-    private boolean hasCloseDeadline;
-    private long closeDeadline;
+    private SessionState state = SessionState.NONE;
+    private ChannelState channelState = ChannelState.ACTIVE;
+    private OptionalLong closeDeadline = OptionalLong.empty();
+
+    private enum SessionState {
+        NONE,
+        OPEN,
+        QUEUE_DELETED
+    }
+
+    private enum ChannelState {
+        ACTIVE,
+        CLOSING,
+        CLOSE_SENT,
+        FINISHED
+    }
 
     /** @param deadlineNanos how long a publish may wait for its confirm */
     public OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output) {
-        this(channel, deadlineNanos, output, ProtocolRules.ALL);
+        this(channel, deadlineNanos, output, ProtocolRules.ALL, null);
     }
 
     /** Creates an instance that publishes a queue's dead letters. These never time out. */
     public OriginCore(ChannelKey channel, DeadLetterSource source, OriginOutput output) {
         this(channel, NO_DEADLINE, output, ProtocolRules.ALL, source);
-    }
-
-    OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output, ProtocolRules rules) {
-        this(channel, deadlineNanos, output, rules, null);
     }
 
     OriginCore(
@@ -114,7 +120,7 @@ public final class OriginCore {
             throw new IllegalStateException("publish " + number + " after " + lastNumber);
         }
         lastNumber = number;
-        if (isDeleted) {
+        if (state == SessionState.QUEUE_DELETED) {
             output.onResult(number, true);
             return;
         }
@@ -127,7 +133,7 @@ public final class OriginCore {
         firstSentEpochs[slot] = wasSent ? OriginMessage.Publish.BEFORE_ALL_EPOCHS : 0;
         deadlines[slot] = nowNanos + deadlineNanos;
         pendingCount++;
-        if (isOpen) {
+        if (isOpen()) {
             send(slot, mayLinger);
         }
     }
@@ -146,15 +152,12 @@ public final class OriginCore {
         leader = leaderNode;
         epoch = leaderEpoch;
         connection = connectionNumber;
-        isOpen = false;
+        endSession();
         openSession();
     }
 
-    /** Opens a new session if the leader rejected the previous one. Call some time after a NotLeader response. */
-    public void retry() {
-        if (!isOpen) {
-            openSession();
-        }
+    private void endSession() {
+        state = isOpen() ? SessionState.NONE : state;
     }
 
     /** Drops the publishes that were sent to a local leader. Only used by tests, to prove that this is unsafe. */
@@ -165,12 +168,13 @@ public final class OriginCore {
         }
     }
 
-    private void openSession() {
-        if (leader == ReplicaSet.NO_NODE || isFinished || isDeleted) {
+    /** Opens a session unless there is one. Call some time after a NotLeader response. */
+    public void openSession() {
+        if (leader == ReplicaSet.NO_NODE || state != SessionState.NONE || channelState == ChannelState.FINISHED) {
             return;
         }
-        isOpen = true;
-        isCloseSent = false;
+        state = SessionState.OPEN;
+        channelState = channelState == ChannelState.CLOSE_SENT ? ChannelState.CLOSING : channelState;
         session++;
         output.send(
                 leader,
@@ -180,7 +184,7 @@ public final class OriginCore {
         if (rules.isEnabled(ProtocolRule.RESEND_IN_ORDER)) {
             resend();
         } else {
-            for (int i = count - 1; i >= 0 && isOpen; i--) {
+            for (int i = count - 1; i >= 0 && isOpen(); i--) {
                 send(slot(i), false);
             }
         }
@@ -189,11 +193,10 @@ public final class OriginCore {
 
     /** Resends pending publishes in order. A local leader may respond re-entrantly, so the index is recomputed. */
     private void resend() {
-        int i = 0;
-        while (isOpen && i < count) {
-            long number = numbers[slot(i)];
+        long number = 0;
+        for (int i = 0; isOpen() && i < count; i = lowerBound(number + 1)) {
+            number = numbers[slot(i)];
             send(slot(i), false);
-            i = lowerBound(number + 1);
         }
     }
 
@@ -214,33 +217,28 @@ public final class OriginCore {
         }
     }
 
-    /** Handles a confirm, a nack or a session rejection from the leader. After a rejection, call {@link #retry}. */
+    /** Handles a confirm, a nack or a session rejection. After a rejection, call {@link #openSession}. */
     public void onMessage(OriginMessage.ToOrigin message) {
         if (message instanceof OriginMessage.PublishResult response) {
             completeRange(response.from(), response.to(), response.isConfirmed());
-        } else if (message instanceof OriginMessage.NotLeader notLeader) {
-            if (notLeader.session() == session && notLeader.epoch() == epoch) {
-                isOpen = false;
-            }
+        } else if (message instanceof OriginMessage.NotLeader notLeader
+                && notLeader.session() == session
+                && notLeader.epoch() == epoch) {
+            endSession();
         }
     }
 
-    /** Returns whether a session is open. If not, {@link #retry} or a leader change opens the next one. */
+    /** Returns whether a session is open. If not, {@link #openSession} or a leader change opens the next one. */
     public boolean isOpen() {
-        return isOpen;
+        return state == SessionState.OPEN;
     }
 
     private void completeRange(long from, long to, boolean isConfirmed) {
-        for (int i = lowerBound(from); i < count; i++) {
-            int slot = slot(i);
-            if (numbers[slot] > to) {
-                break;
-            }
-            settle(slot, isConfirmed);
+        for (int i = lowerBound(from); i < count && numbers[slot(i)] <= to; i++) {
+            settle(slot(i), isConfirmed);
         }
-        if (isClosing && isCloseSent && from <= lastNumber + 1 && to > lastNumber) {
+        if (channelState == ChannelState.CLOSE_SENT && from <= lastNumber + 1 && to > lastNumber) {
             finish();
-            return;
         }
         removeCompleted();
     }
@@ -268,27 +266,24 @@ public final class OriginCore {
             head = (head + 1) & (numbers.length - 1);
             count--;
         }
-        if (isClosing && count == 0 && !hasCloseDeadline) {
-            hasCloseDeadline = true;
-            closeDeadline = nowNanos + Math.min(deadlineNanos, CLOSE_TIMEOUT_NANOS);
+        if (channelState != ChannelState.ACTIVE && count == 0 && closeDeadline.isEmpty()) {
+            closeDeadline = OptionalLong.of(nowNanos + Math.min(deadlineNanos, CLOSE_TIMEOUT_NANOS));
         }
         // Give up notifying the leader of the close. The leader removes the channel anyway when this node restarts.
-        if (hasCloseDeadline && closeDeadline - nowNanos <= 0) {
+        if (closeDeadline.isPresent() && closeDeadline.getAsLong() - nowNanos <= 0) {
             finish();
-            return;
         }
         removeCompleted();
     }
 
     /** Called when the queue is deleted. Confirms all pending publishes, as if they had been consumed. */
     public void onQueueDeleted() {
-        isDeleted = true;
-        isOpen = false;
+        state = SessionState.QUEUE_DELETED;
         for (int i = 0; i < count; i++) {
             settle(slot(i), true);
         }
         count = 0;
-        if (isClosing) {
+        if (channelState != ChannelState.ACTIVE) {
             finish();
         }
     }
@@ -298,7 +293,7 @@ public final class OriginCore {
      * keeps their deduplication entries until a later notification covers them.
      */
     public void sendDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
-        if (isOpen && source != null) {
+        if (isOpen() && source != null) {
             output.send(
                     leader,
                     new OriginMessage.DeadLettersSettled(
@@ -315,7 +310,7 @@ public final class OriginCore {
 
     /** Closes the channel. Pending dead letters are discarded, as the source queue's next leader resends them. */
     public void close() {
-        isClosing = true;
+        channelState = channelState == ChannelState.ACTIVE ? ChannelState.CLOSING : channelState;
         if (source != null) {
             discardPending();
         }
@@ -323,21 +318,19 @@ public final class OriginCore {
     }
 
     private void closeIfEmpty() {
-        if (!isClosing || count > 0 || isFinished) {
-            return;
-        }
-        if (lastNumber == 0) {
+        boolean isDue = channelState == ChannelState.CLOSING && count == 0;
+        if (isDue && lastNumber == 0) {
             finish();
-        } else if (isOpen && !isCloseSent) {
-            isCloseSent = true;
+        } else if (isDue && isOpen()) {
+            channelState = ChannelState.CLOSE_SENT;
             output.send(leader, new OriginMessage.Close(channel, epoch, session, lastNumber + 1));
         }
     }
 
     private void finish() {
-        if (!isFinished) {
-            isFinished = true;
-            isOpen = false;
+        if (channelState != ChannelState.FINISHED) {
+            channelState = ChannelState.FINISHED;
+            endSession();
             output.onFinished();
         }
     }

@@ -83,12 +83,12 @@ class OriginCoreTest {
         origin.updateLeader(2, 7, 2);
         assertThat(taken()).containsExactly("2:Open2", "2:1! floor 1");
         origin.onMessage(new OriginMessage.NotLeader(CHANNEL, 7, 1));
-        origin.retry();
+        origin.openSession();
         assertThat(taken()).as("the refusal of an older session is ignored").isEmpty();
         origin.onMessage(new OriginMessage.NotLeader(CHANNEL, 7, 2));
         origin.publish(2, MESSAGE, false, false, 0);
         assertThat(taken()).as("nothing is sent without a session").isEmpty();
-        origin.retry();
+        origin.openSession();
         assertThat(taken()).containsExactly("2:Open3", "2:1! floor 1", "2:2 floor 1");
     }
 

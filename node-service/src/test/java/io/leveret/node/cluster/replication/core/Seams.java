@@ -65,7 +65,7 @@ public final class Seams {
     }
 
     public OriginCore origin(ChannelKey channel, long deadlineNanos, OriginOutput output) {
-        return new OriginCore(channel, deadlineNanos, output, rules);
+        return new OriginCore(channel, deadlineNanos, output, rules, null);
     }
 
     public OriginCore origin(ChannelKey channel, DeadLetterSource source, OriginOutput output) {
