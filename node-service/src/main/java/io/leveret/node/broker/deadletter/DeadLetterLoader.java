@@ -1,5 +1,6 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.node.broker.deadletter.SendAttempt.State;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.BodyReader;
@@ -67,10 +68,9 @@ final class DeadLetterLoader {
     void load() {
         int limit = store.limits().deadLettersInFlight();
         List<SendAttempt> batch = new ArrayList<>();
-        for (int i = 0; i < limit && activeCount < limit && !isReading && !isClosed; i++) {
-            if (!loadNext(batch)) {
-                break;
-            }
+        boolean hasMore = true;
+        for (int i = 0; hasMore && i < limit && activeCount < limit && !isReading && !isClosed; i++) {
+            hasMore = loadNext(batch);
         }
         if (claimedBytes > 0 && !isClaimPending) {
             memory.release(claimedBytes); // the message that this memory was for is gone
@@ -90,7 +90,9 @@ final class DeadLetterLoader {
         }
         LiveMessage entry = store.find(attempt.id);
         if (entry == null || inFlight.containsKey(attempt.id)) {
-            skip(attempt);
+            backlog.onLoaded(attempt);
+            attempt.clearRemaining();
+            store.wakeUp();
             return true;
         }
         attempt.bytes = (long) LiveMessage.OVERHEAD_BYTES + entry.bytes();
@@ -112,12 +114,6 @@ final class DeadLetterLoader {
     private void pass(SendAttempt attempt, Message message) {
         backlog.onLoaded(attempt);
         onLoaded.accept(attempt, message);
-    }
-
-    private void skip(SendAttempt attempt) {
-        backlog.onLoaded(attempt);
-        attempt.clearRemaining();
-        store.wakeUp();
     }
 
     private void read(List<SendAttempt> batch) {
@@ -208,8 +204,8 @@ final class DeadLetterLoader {
     /** Ends an attempt, and frees its memory. */
     void release(SendAttempt attempt) {
         inFlight.remove(attempt.id);
-        activeCount -= attempt.isStalled ? 0 : 1;
-        (attempt.isChargedAsStalled ? stalledMemory : memory).release(attempt.bytes);
+        activeCount -= attempt.isActive() ? 1 : 0;
+        (attempt.state == State.CHARGED_AS_STALLED ? stalledMemory : memory).release(attempt.bytes);
         store.wakeUp();
     }
 
@@ -219,13 +215,13 @@ final class DeadLetterLoader {
      */
     void markStalled() {
         for (SendAttempt attempt : inFlight.values()) {
-            if (!attempt.isStalled && attempt.sentTo.stream().anyMatch(target -> target.handle.isStalled())) {
-                attempt.isStalled = true;
+            if (attempt.isActive() && attempt.sentTo.stream().anyMatch(target -> target.handle.isStalled())) {
+                attempt.state = State.STALLED;
                 activeCount--;
                 store.wakeUp();
             }
-            if (attempt.isStalled && !attempt.isChargedAsStalled && store.pool().fitsIntoStalled(attempt.bytes)) {
-                attempt.isChargedAsStalled = true;
+            if (attempt.state == State.STALLED && store.pool().fitsIntoStalled(attempt.bytes)) {
+                attempt.state = State.CHARGED_AS_STALLED;
                 stalledMemory.forceAcquire(attempt.bytes);
                 memory.release(attempt.bytes);
             }

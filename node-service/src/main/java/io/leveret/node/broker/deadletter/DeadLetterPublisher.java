@@ -162,7 +162,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             unroutableKind = route == null ? DeadLetterBlockage.Kind.NO_ROUTE : DeadLetterBlockage.Kind.CYCLE;
             undersizedTarget = null;
             park(attempt);
-        } else if (route == null && !attempt.isCaughtUp) {
+        } else if (route == null && attempt.state != SendAttempt.State.CAUGHT_UP) {
             awaitingCatchUp.add(letter);
             catchUp();
         } else if (isReleasing) {
@@ -196,7 +196,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         }
         for (Loaded letter : batch) {
             if (isCurrent) {
-                letter.attempt.isCaughtUp = true;
+                letter.attempt.state = SendAttempt.State.CAUGHT_UP;
                 submit(letter);
             } else {
                 backlog.retryLater(letter.attempt);

@@ -8,6 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One attempt to forward a dead letter, from its read until it is completed or parked. Not thread-safe. */
 final class SendAttempt {
+    enum State {
+        ACTIVE,
+        /** Active, and this node has fetched the latest definitions since it found no route. */
+        CAUGHT_UP,
+        /** Waits for an unresponsive target, and no longer counts against the limit in flight. */
+        STALLED,
+        /** Stalled, and its memory has moved to the pool's share for stalled queues. */
+        CHARGED_AS_STALLED
+    }
+
     final MessageId id;
 
     /** The group in which it was parked, or null in the first attempt. */
@@ -19,18 +29,12 @@ final class SendAttempt {
     /** Whether a target has not confirmed an earlier attempt, but may have delivered the message. */
     boolean isResent;
 
-    /** Whether this node has fetched the latest definitions since it found no route. */
-    boolean isCaughtUp;
+    State state = State.ACTIVE;
 
     /** The memory that is reserved for the message. */
     long bytes;
 
     List<TargetQueue> sentTo = List.of();
-
-    /** Whether it waits for an unresponsive target, and no longer counts against the limit in flight. */
-    boolean isStalled;
-
-    boolean isChargedAsStalled;
 
     /** Whether a copy was withdrawn from a target without a leader, so that its nack does not mean "full". */
     boolean isAborted;
@@ -46,6 +50,10 @@ final class SendAttempt {
         this.group = group;
         this.remaining = group == null ? Set.of() : group.targets;
         this.isFirstInLine = isFirstInLine;
+    }
+
+    boolean isActive() {
+        return state == State.ACTIVE || state == State.CAUGHT_UP;
     }
 
     /** Returns the targets to which it has yet to be sent. Empty before it has been routed. */
