@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.broker.queue.core.DeliveryMemory;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import java.nio.file.Path;
 
 /** Send spools for brokers without a data directory. */
@@ -9,6 +9,6 @@ public final class TestSpools {
 
     /** A spool that is always full, so it never writes a file. */
     public static SendSpool withoutDisk() {
-        return new SendSpool(DeliveryMemory.standalone(), Path.of("unused"), Runnable::run, () -> 0);
+        return new SendSpool(QueueFixtures.deliveryMemory(), Path.of("unused"), Runnable::run, () -> 0);
     }
 }

@@ -12,7 +12,6 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
-import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LiveMessage;
@@ -88,7 +87,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                                     serving,
                                     core::append,
                                     this::read,
-                                    DeliveryMemory.standalone(),
+                                    QueueFixtures.deliveryMemory(),
                                     store -> new ManualForwarder(
                                             executor,
                                             store,

@@ -21,6 +21,7 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -101,7 +102,7 @@ final class SimulatedDeadLetters {
     DeadLetterSink sink(SimulatedReplica leader, long epoch) {
         SimulatedNode node = leader.node;
         if (node.cluster == target) {
-            return DeadLetterSink.NONE;
+            return QueueFixtures.NO_DEAD_LETTERS;
         }
         DeadLetterRouter router = routers.computeIfAbsent(node.executor, fresh -> router(node));
         return router.createSink(

@@ -9,8 +9,6 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.core.BodyReader;
-import io.leveret.node.broker.queue.core.DeadLetterSink;
-import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
@@ -151,9 +149,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                                 serving,
                                 event -> append(core, event),
                                 this,
-                                DeliveryMemory.standalone(),
+                                QueueFixtures.deliveryMemory(),
                                 node.cluster.deadLetters == null
-                                        ? DeadLetterSink.NONE
+                                        ? QueueFixtures.NO_DEAD_LETTERS
                                         : node.cluster.deadLetters.sink(this, next.epoch()),
                                 new KeyMemory(Long.MAX_VALUE),
                                 inheritance,

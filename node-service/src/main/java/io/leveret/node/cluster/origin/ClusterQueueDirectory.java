@@ -63,9 +63,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         transport.addListener(new LinkListener());
         transport.register(PeerServiceId.QUEUE_CLIENTS, remoteService);
         transport.addListener(remoteService);
-        deps.replicas().setOriginSink(this::dispatchToOrigin);
-        deps.replicas().setUsageSource(queries.usageQueries());
-        deps.replicas().setClaimSource(queries.claimQueries());
+        deps.replicas().setOrigins(this::dispatchToOrigin, queries.usageQueries(), queries.claimQueries());
         store.addEarlyListener(this::addNewQueues);
         store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();

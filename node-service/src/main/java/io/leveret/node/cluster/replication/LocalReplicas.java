@@ -178,6 +178,7 @@ public final class LocalReplicas {
 
     /** Proposes to mark this node as up. The stage completes once that change is applied and the node is serving. */
     public CompletionStage<Void> start() {
+        context.requireCollaborators();
         StartupReplicaReport report = Objects.requireNonNull(startupReport, "the replicas are not sorted out");
         executor.execute(() -> {
             loops.forEach(this::scheduleTick);
@@ -199,18 +200,12 @@ public final class LocalReplicas {
                         context.settings.tickNanos());
     }
 
-    /**
-     * Sets the sink through which local leaders respond to publishers. Must be called once, before {@link #start}. Not
-     * a constructor argument, because the sink ({@code QueueDirectory}) itself depends on this object.
-     */
-    public void setOriginSink(OriginSink sink) {
-        context.setOriginSink(sink);
+    /** Must be called once, before {@link #start}. */
+    public void setOrigins(OriginSink sink, UsageSource usage, ClaimSource claims) {
+        context.setOrigins(new ReplicaContext.Origins(sink, usage, claims));
     }
 
-    /**
-     * Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. Not a constructor
-     * argument, because the sinks need the {@code QueueDirectory}, which is created after this object.
-     */
+    /** Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. */
     public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
         context.setDeadLetterSinkFactory(factory);
     }
@@ -222,16 +217,6 @@ public final class LocalReplicas {
 
     public DeliveryMemory deliveryMemory() {
         return context.deliveryMemory();
-    }
-
-    /** Sets the source that leaders query before deleting an unused queue. Call once, before {@link #start}. */
-    public void setUsageSource(UsageSource source) {
-        context.setUsageSource(source);
-    }
-
-    /** Sets the source that tells new leaders when consumers have claimed. Call once, before {@link #start}. */
-    public void setClaimSource(ClaimSource source) {
-        context.setClaimSource(source);
     }
 
     public IndexMemory indexMemory() {

@@ -14,6 +14,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
@@ -118,6 +119,8 @@ final class ClusterBroker implements AutoCloseable {
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, ReplicationSettings.defaults(), NodeRole.BROKER));
             replicas.recover();
+            replicas.setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
             ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);

@@ -18,7 +18,6 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
@@ -96,7 +95,7 @@ public final class MemoryQueue implements QueueHandle {
                         (requests, bodyCallback) -> {
                             throw new IllegalStateException("bodies stay in memory");
                         },
-                        DeliveryMemory.standalone(),
+                        QueueFixtures.deliveryMemory(),
                         store -> new ManualForwarder(executor, store, (id, message, confirm) -> confirm.run()),
                         new KeyMemory(0),
                         QueueFixtures.unknownInheritance(MessageId.ZERO),

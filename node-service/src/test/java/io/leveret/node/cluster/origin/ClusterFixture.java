@@ -19,6 +19,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.PublishServices;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
@@ -221,6 +222,8 @@ final class ClusterFixture implements AutoCloseable {
                             BatchLimits.DEFAULT),
                     NodeRole.BROKER));
             replicas.recover();
+            replicas.setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store,
                     replicas,

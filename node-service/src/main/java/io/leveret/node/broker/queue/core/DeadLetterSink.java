@@ -2,11 +2,6 @@ package io.leveret.node.broker.queue.core;
 
 /** Connects a queue's leader to its dead-letter exchange. Called on the queue's executor. */
 public interface DeadLetterSink {
-    /** Placeholder for queues without a dead-letter exchange, which never publish to it. */
-    DeadLetterSink NONE = store -> {
-        throw new IllegalStateException("a dead letter of a queue without dead-letter exchange");
-    };
-
     /** Creates the forwarder. Called for a leader's first dead letter, because most queues never have one. */
     DeadLetterForwarder open(DeadLetterStore store);
 

@@ -1,6 +1,5 @@
 package io.leveret.node.broker.queue.core;
 
-import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.MessagePool.Use;
 import java.util.ArrayList;
@@ -51,11 +50,6 @@ public final class DeliveryMemory {
     public DeliveryMemory(MessagePool pool) {
         this.pool = pool;
         this.share = pool.share(Use.DELIVERIES);
-    }
-
-    /** Creates an instance with its own pool. */
-    public static DeliveryMemory standalone() {
-        return new DeliveryMemory(new MessagePool(HeapBudget.MESSAGES::bytes));
     }
 
     public MessagePool pool() {

@@ -67,6 +67,6 @@ public record ReplicaComponents(
 
     /** Sends a response to the node of the publishing channel, which may be this node. */
     public void sendToOrigin(OriginMessage.ToOrigin message) {
-        context.originSink().sendToOrigin(incarnation, executor, message);
+        context.origins().sink().sendToOrigin(incarnation, executor, message);
     }
 }

@@ -4,7 +4,6 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.discard.DiscardSamples;
 import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
@@ -21,7 +20,7 @@ import io.leveret.node.cluster.replication.storage.DeliveredIdsFile;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.NodeClock;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -55,19 +54,14 @@ public final class ReplicaContext {
     private volatile NodeNumbers nodeNumbers;
 
     private volatile boolean isMajorityLost;
-    /** Set once by {@code LocalReplicas.setDeadLetterSinkFactory}. */
-    private volatile DeadLetterSinkFactory deadLetterSinkFactory = (queue, source, executor) -> DeadLetterSink.NONE;
 
-    /** Set once by {@code LocalReplicas.setDeliveryMemory}. */
-    private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();
-    /** Set once by {@code LocalReplicas.setOriginSink}. */
-    private volatile OriginSink originSink = (incarnation, executor, message) -> {};
+    // These depend on the replicas, so they are created later. Each is set once, before the replicas start.
+    private volatile @Nullable DeadLetterSinkFactory deadLetterSinkFactory;
+    private volatile @Nullable DeliveryMemory deliveryMemory;
+    private volatile @Nullable Origins origins;
 
-    /** Set once by {@code LocalReplicas.setUsageSource}. */
-    private volatile UsageSource usageSource = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
-
-    /** Set once by {@code LocalReplicas.setClaimSource}. */
-    private volatile ClaimSource claimSource = (incarnation, epoch, node) -> CompletableFuture.completedFuture(null);
+    /** The services through which leaders reach the nodes of their publishers and consumers. */
+    public record Origins(OriginSink sink, UsageSource usage, ClaimSource claims) {}
 
     public ReplicaContext(
             MetadataStore store,
@@ -128,8 +122,15 @@ public final class ReplicaContext {
         isMajorityLost = isLost;
     }
 
+    /** Throws unless all collaborators are set, so that the node fails at startup, and not at their first use. */
+    public void requireCollaborators() {
+        deadLetterSinkFactory();
+        deliveryMemory();
+        origins();
+    }
+
     public DeadLetterSinkFactory deadLetterSinkFactory() {
-        return deadLetterSinkFactory;
+        return Objects.requireNonNull(deadLetterSinkFactory, "the dead-letter sink factory is not set");
     }
 
     public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
@@ -137,35 +138,19 @@ public final class ReplicaContext {
     }
 
     public DeliveryMemory deliveryMemory() {
-        return deliveryMemory;
+        return Objects.requireNonNull(deliveryMemory, "the delivery memory is not set");
     }
 
     public void setDeliveryMemory(DeliveryMemory memory) {
         deliveryMemory = memory;
     }
 
-    OriginSink originSink() {
-        return originSink;
+    public Origins origins() {
+        return Objects.requireNonNull(origins, "the origins are not set");
     }
 
-    public void setOriginSink(OriginSink sink) {
-        originSink = sink;
-    }
-
-    public UsageSource usageSource() {
-        return usageSource;
-    }
-
-    public void setUsageSource(UsageSource source) {
-        usageSource = source;
-    }
-
-    public ClaimSource claimSource() {
-        return claimSource;
-    }
-
-    public void setClaimSource(ClaimSource source) {
-        claimSource = source;
+    public void setOrigins(Origins services) {
+        origins = services;
     }
 
     /** Returns the open link to a node, or null. */

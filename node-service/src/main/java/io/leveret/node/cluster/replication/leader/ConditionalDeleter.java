@@ -67,7 +67,7 @@ final class ConditionalDeleter {
         if (!request.ifUnused() || seesAllConsumers) {
             return decide(request, Long.MAX_VALUE);
         }
-        return context.usageSource()
+        return context.origins().usage()
                 .idleNanos(replica.incarnation())
                 .thenComposeAsync(idleNanos -> decide(request, idleNanos), replica.executor());
     }

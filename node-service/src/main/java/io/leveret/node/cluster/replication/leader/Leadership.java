@@ -185,7 +185,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
         if (!core.placement().isOpened() && queue.beginClaimWait()) {
-            context.claimSource()
+            context.origins().claims()
                     .whenClaimed(replica.incarnation(), epoch(), isPlanned ? ReplicaSet.NO_NODE : previousLeader)
                     .thenRunAsync(queue::endClaimWait, replica.executor());
         }

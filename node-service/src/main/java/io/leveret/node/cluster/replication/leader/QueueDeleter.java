@@ -112,7 +112,7 @@ final class QueueDeleter implements AutoDelete.Host {
 
     @Override
     public void queryUsage(LongConsumer callback) {
-        context.usageSource()
+        context.origins().usage()
                 .idleNanos(replica.incarnation())
                 .thenAccept(idle -> replica.executor().execute(() -> {
                     if (!serving.has(Reason.CLOSED)) {

@@ -65,7 +65,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
      * @param inherited the number of messages that are in the queue already
      */
     LeaderFixture(QueueSettings settings, long budgetBytes, int inherited) {
-        this(settings, budgetBytes, inherited, DeliveryMemory.standalone());
+        this(settings, budgetBytes, inherited, QueueFixtures.deliveryMemory());
     }
 
     LeaderFixture(QueueSettings settings, long budgetBytes, int inherited, DeliveryMemory memory) {

@@ -12,13 +12,13 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
-import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
+import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.LeaderCore;
@@ -77,7 +77,7 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
                                 serving,
                                 core,
                                 (requests, callback) -> {},
-                                DeliveryMemory.standalone(),
+                                QueueFixtures.deliveryMemory(),
                                 store -> new ManualForwarder(executor, store, (id, message, confirm) -> deadLetters++),
                                 new KeyMemory(0),
                                 new Inheritance(MessageId.ZERO, null, MessageId.ZERO, Long.MAX_VALUE, true),
