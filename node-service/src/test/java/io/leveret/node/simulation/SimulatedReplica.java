@@ -444,7 +444,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (node.cluster.duplicates != null) {
             node.cluster.duplicates.onAccepting(this, message);
         }
-        return queue.publish(message, publishId, floor, isResent);
+        return served.accept(message, publishId, floor, isResent);
     }
 
     @Override

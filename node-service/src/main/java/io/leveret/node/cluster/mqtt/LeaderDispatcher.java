@@ -48,10 +48,9 @@ final class LeaderDispatcher {
                 .thenComposeAsync(
                         epoch -> {
                             Leadership leadership = replica.leadership(epoch);
-                            CompactedQueue queue = leadership == null ? null : leadership.compacted();
-                            return queue == null
-                                    ? CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged())
-                                    : action.apply(queue);
+                            return leadership != null && leadership.driver().store() instanceof CompactedQueue queue
+                                    ? action.apply(queue)
+                                    : CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged());
                         },
                         replica.executor());
     }

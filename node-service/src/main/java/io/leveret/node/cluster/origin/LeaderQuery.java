@@ -116,7 +116,7 @@ sealed interface LeaderQuery<T> {
     record Delete(DeletionRequest request) implements LeaderQuery<DeletionRequest.Result> {
         @Override
         public CompletionStage<DeletionRequest.Result> execute(Leadership leader) {
-            return leader.deleteIf(request);
+            return leader.deleter().deleteIf(request);
         }
 
         @Override

@@ -157,11 +157,11 @@ final class LeaderQueryClient {
                 response.completeExceptionally(new QueueUnavailableException(reason));
             } else if (leadership == null) {
                 response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
-            } else if (leadership.isDeletionPending() && query.countsAsUse()) {
+            } else if (leadership.deleter().isDeletionPending() && query.countsAsUse()) {
                 response.completeExceptionally(new QueueUnavailableException(BEING_DELETED));
             } else {
                 if (query.countsAsUse()) {
-                    leadership.onDeclared();
+                    leadership.deleter().onDeclared();
                 }
                 query.execute(leadership).whenComplete((result, failure) -> {
                     if (failure == null) {

@@ -176,7 +176,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
         runOnLeader(() -> {
             Leadership leadership = replica.leadership(epoch);
             if (leadership != null) {
-                leadership.onConsumerInterrupted();
+                leadership.deleter().onConsumerInterrupted();
             }
         });
     }

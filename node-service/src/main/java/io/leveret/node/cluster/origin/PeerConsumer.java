@@ -165,7 +165,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private void reportInterruption() {
         Leadership leadership = replica.leadership(epoch);
         if (leadership != null) {
-            leadership.onConsumerInterrupted();
+            leadership.deleter().onConsumerInterrupted();
         }
     }
 
@@ -217,7 +217,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         Leadership leadership = replica.leadership(epoch);
         if (current != null && leadership != null) {
             subscription = null;
-            leadership.closeLostConsumer(current);
+            leadership.deleter().closeLostConsumer(current);
         } else {
             close();
         }

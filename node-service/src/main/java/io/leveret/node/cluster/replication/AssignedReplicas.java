@@ -203,7 +203,8 @@ final class AssignedReplicas {
         return QueuePolicy.of(
                         definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
                 .limitedTo(new FeatureFlags(image))
-                .withPaused(image.definitions().pause(definition.name()) != null)
-                .withRole(image.definitions().role(definition.name().vhost()));
+                .with(
+                        image.definitions().role(definition.name().vhost()),
+                        image.definitions().pause(definition.name()) != null);
     }
 }

@@ -15,6 +15,7 @@ import io.leveret.node.cluster.replication.context.ReplicaLinks;
 import io.leveret.node.cluster.replication.context.ReplicaPeers;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.OriginMessage;
+import io.leveret.node.cluster.replication.core.PlannedMove;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
@@ -117,10 +118,6 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         executor.execute(() -> loop.add(this));
     }
 
-    private ReplicaDisk disk(ReplicaState state, ReplicaComponents source) {
-        return disk(state, source.context(), source.generation(), source.incarnation(), source.executor());
-    }
-
     private ReplicaDisk disk(
             ReplicaState state, ReplicaContext context, long generation, long incarnation, SerialExecutor executor) {
         return new ReplicaDisk(
@@ -195,7 +192,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     private void assumeRole(ReplicaSet newPlacement) {
         Leadership current = leadership;
-        if (current != null && !current.updatePlacement(newPlacement)) {
+        if (current != null && !current.driver().updatePlacement(newPlacement)) {
             stopLeading(current);
         }
         if (leadership == null && newPlacement.leader() == components.context().localNodeNumber()) {
@@ -215,15 +212,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     private void becomeLeader(ReplicaSet newPlacement) {
-        Mirroring previous = mirroring;
-        if (previous != null) {
-            stopMirroring(previous);
-        }
+        int previousLeader =
+                mirroring == null ? ReplicaSet.NO_NODE : mirroring.core().leader();
+        stopMirroring();
         Leadership newLeadership = new Leadership(components, newPlacement, policy);
         leadership = newLeadership;
         isLeading = true;
-        newLeadership.start(
-                policy, previous == null ? ReplicaSet.NO_NODE : previous.core().leader());
+        newLeadership.start(policy, previousLeader);
     }
 
     private void stopLeading(Leadership oldLeadership) {
@@ -233,10 +228,12 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         oldLeadership.close();
     }
 
-    private void stopMirroring(Mirroring oldMirroring) {
-        mirroring = null;
-        lastHelloNumber = oldMirroring.core().lastHelloNumber();
-        oldMirroring.close();
+    private void stopMirroring() {
+        if (mirroring != null) {
+            lastHelloNumber = mirroring.core().lastHelloNumber();
+            mirroring.close();
+            mirroring = null;
+        }
     }
 
     private void followLeader(ReplicaSet newPlacement) {
@@ -273,13 +270,11 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         Leadership current = leadership;
         if (current != null) {
             if (deletion != null) {
-                current.onDeleted(deletion);
+                current.deleter().onDeleted(deletion);
             }
             stopLeading(current);
         }
-        if (mirroring != null) {
-            stopMirroring(mirroring);
-        }
+        stopMirroring();
         loop.remove(this);
         components.disk().drop();
         rebuild.drainDeferredReclaims().forEach(ReclaimRequest::dropStream);
@@ -306,7 +301,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     void handOverLeadership() {
         if (leadership != null) {
             successorSelector.startShutdownMove(
-                    leadership.plannedMove(), components.context().clock.nanoTime());
+                    leadership.driver().plannedMove(),
+                    components.context().clock.nanoTime());
             components.endOfBatchTask().schedule();
         }
     }
@@ -316,7 +312,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         Leadership current = leadership(epoch);
         if (current != null) {
             successorSelector.startMoveTo(
-                    current.plannedMove(),
+                    current.driver().plannedMove(),
                     components.context().nodeNumbers().number(target),
                     components.context().clock.nanoTime());
             components.endOfBatchTask().schedule();
@@ -338,7 +334,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         } else if (current == null) {
             components.sendToOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
         } else {
-            current.onOriginMessage(message);
+            current.admissionQueue().add(message);
             components.endOfBatchTask().schedule();
         }
     }
@@ -445,9 +441,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         if (leadership != null) {
             leadership.core().setDelayTransientConfirms(isPagingBehind);
             leadership.endOfBatch();
-            if (leadership.plannedMove().isInProgress()) {
-                successorSelector.advance(
-                        leadership.plannedMove(), components.context().clock.nanoTime());
+            PlannedMove move = leadership.driver().plannedMove();
+            if (move.isInProgress()) {
+                successorSelector.advance(move, components.context().clock.nanoTime());
             }
         } else if (mirroring != null && !isPagingBehind) {
             mirroring.endOfBatch();
@@ -546,9 +542,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         leadership = null;
         isLeading = false;
         successorSelector.reset();
-        if (mirroring != null) {
-            stopMirroring(mirroring);
-        }
+        stopMirroring();
         rebuild.start(cause);
         wake();
         if (current != null) {
@@ -565,7 +559,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
         components.executor().runIsolated(bodyEvictor::close);
         loop.remove(this);
-        components = components.withState(state, disk(state, components));
+        components =
+                components.withState(state, disk(state, components.context(), generation(), incarnation(), executor()));
         bodyEvictor = new BodyEvictor(components, policy);
         loop.add(this);
         rebuild.onStateRecovered();

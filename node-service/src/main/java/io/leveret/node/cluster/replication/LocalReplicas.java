@@ -405,7 +405,9 @@ public final class LocalReplicas {
                 .thenComposeAsync(
                         epoch -> {
                             Leadership leadership = replica.leadership(epoch);
-                            return leadership == null ? leaderChanged : leadership.traceNext();
+                            return leadership == null
+                                    ? leaderChanged
+                                    : leadership.tracer().traceNext();
                         },
                         replica.executor());
     }

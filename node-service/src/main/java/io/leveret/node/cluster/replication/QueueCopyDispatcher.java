@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -12,6 +13,9 @@ import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.core.LeaderCore;
+import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.core.copy.ChecksumPage;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
@@ -29,8 +33,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Routes cross-cluster replication requests to the leaders of their queues, batched into one request per node. Each
@@ -39,6 +45,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class QueueCopyDispatcher {
     private static final long MAX_BYTES_PER_NODE = 2 << 20;
     private static final long TIMEOUT_SECONDS = 10;
+    private static final QueueCopyResponse LEADER_CHANGING = new QueueCopyResponse.Refused("its leader is changing");
 
     /** A request that is tied to one epoch, so that a deposed leader cannot respond to it. */
     private record EpochRequest(long incarnation, long epoch, QueueCopyRequest request) {}
@@ -115,24 +122,46 @@ public final class QueueCopyDispatcher {
     }
 
     private CompletableFuture<QueueCopyResponse> dispatchToLeader(EpochRequest epochRequest, AtomicLong budget) {
-        QueueCopyResponse leaderChanging = new QueueCopyResponse.Refused("its leader is changing");
         LocalReplica replica = replicas.replica(epochRequest.incarnation);
         if (replica == null) {
-            return CompletableFuture.completedFuture(leaderChanging);
+            return CompletableFuture.completedFuture(LEADER_CHANGING);
         }
         CompletableFuture<QueueCopyResponse> response = new CompletableFuture<>();
         replica.executor().execute(() -> {
             Leadership leadership = replica.leadership(epochRequest.epoch);
             String reason = replica.unavailableReason();
             if (leadership == null) {
-                response.complete(reason == null ? leaderChanging : new QueueCopyResponse.Refused(reason));
+                response.complete(reason == null ? LEADER_CHANGING : new QueueCopyResponse.Refused(reason));
             } else if (epochRequest.request instanceof QueueCopyRequest.Checksum checksum) {
-                leadership.computeChecksums(checksum.ids(), checksumExecutor, response::complete);
+                computeChecksums(replica, leadership.core(), checksum.ids(), response::complete);
             } else {
                 leadership.handleCopyRequest(epochRequest.request, budget, response::complete);
             }
         });
         return response;
+    }
+
+    private void computeChecksums(
+            LocalReplica replica, LeaderCore core, IdRangeSet ids, Consumer<QueueCopyResponse> callback) {
+        ChecksumPage page = ChecksumPage.select(core, ids);
+        if (page == null) {
+            callback.accept(LEADER_CHANGING);
+            return;
+        }
+        Consumer<List<MessageCopy>> respond = copies -> {
+            if (replica.leadership(core.epoch()) == null) {
+                callback.accept(LEADER_CHANGING);
+            } else if (!page.isFullyRead(copies, core.state().queue().live())) {
+                callback.accept(new QueueCopyResponse.Refused("a message cannot be read from disk"));
+            } else {
+                try {
+                    checksumExecutor.execute(() -> callback.accept(page.toResponse(replica.incarnation(), copies)));
+                } catch (RejectedExecutionException e) {
+                    callback.accept(new QueueCopyResponse.Refused("its node is busy with other verifications"));
+                }
+            }
+        };
+        replica.disk().readCopies(page.messages(), copies -> replica.executor().run(() -> respond.accept(copies)));
     }
 
     private CompletableFuture<List<QueueCopyResponse>> dispatchRemotely(

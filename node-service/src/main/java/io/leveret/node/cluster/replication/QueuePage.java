@@ -9,7 +9,7 @@ import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.MessageCopy;
-import io.leveret.node.cluster.replication.leader.CompactedQueue;
+import io.leveret.node.cluster.replication.leader.QueueStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,9 +59,9 @@ public record QueuePage(
     private static CompletionStage<QueuePage> readOnExecutor(LocalReplica replica, Cursor start) {
         LiveMessages live = queueState(replica, start).live();
         MessageId until = Collections.min(List.of(start.until, replica.state().end()));
-        CompactedQueue compacted =
-                Objects.requireNonNull(replica.leadership(start.epoch)).compacted();
-        if (compacted != null && !compacted.pin(until) && until.equals(start.until)) {
+        QueueStore store =
+                Objects.requireNonNull(replica.leadership(start.epoch)).driver().store();
+        if (!store.pin(until) && until.equals(start.until)) {
             throw new QueueUnavailableException("it was compacted while it was read");
         }
         List<LiveMessage> selected = new ArrayList<>();

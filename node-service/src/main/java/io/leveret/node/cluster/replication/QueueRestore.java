@@ -27,7 +27,7 @@ public final class QueueRestore {
             if (leadership == null) {
                 future.completeExceptionally(QueueUnavailableException.leaderChanged());
             } else {
-                leadership.restore(page, future);
+                leadership.restoreHandler().put(page, future);
             }
         });
         return future;

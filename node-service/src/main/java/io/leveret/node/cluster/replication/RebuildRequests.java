@@ -5,7 +5,8 @@ import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.context.RebuildRequester;
-import io.leveret.node.cluster.replication.leader.Leadership;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -44,12 +45,23 @@ final class RebuildRequests implements RebuildRequester {
         long generation = request.getLong();
         if (replica != null) {
             replica.executor().execute(() -> {
-                Leadership leadership = replica.leadership(epoch);
-                if (leadership != null) {
-                    leadership.rebuildMirror(sender, generation);
+                if (replica.leadership(epoch) != null) {
+                    proposeRebuild(replica.components(), sender, epoch, generation);
                 }
             });
         }
         return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+    }
+
+    private static void proposeRebuild(ReplicaComponents leader, NodeName node, long epoch, long generation) {
+        ReplicaSet placement = leader.peers().placement();
+        if (placement == null || !placement.isOpened()) {
+            return;
+        }
+        ReplicaSet.Replica mirror =
+                placement.replica(leader.context().nodeNumbers().number(node));
+        if (mirror != null && mirror.generation() == generation && !mirror.isAbandoned()) {
+            leader.context().proposals.rebuild(leader.incarnation(), node, epoch, generation);
+        }
     }
 }

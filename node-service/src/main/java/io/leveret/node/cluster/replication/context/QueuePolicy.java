@@ -29,15 +29,10 @@ public record QueuePolicy(
         boolean recordsAge,
         boolean replicatesDeadLetters,
         boolean isPaused) {
-    /** Returns a copy whose queue mode matches the vhost's role in cross-cluster replication. */
-    public QueuePolicy withRole(VhostReplicationState.Role role) {
+    /** Returns a copy for the vhost's role in cross-cluster replication, and for an operator's pause. */
+    public QueuePolicy with(VhostReplicationState.Role role, boolean isPaused) {
         return new QueuePolicy(
                 queue, replication, isLazy, modeOf(role), duplicates, recordsAge, replicatesDeadLetters, isPaused);
-    }
-
-    public QueuePolicy withPaused(boolean isPaused) {
-        return new QueuePolicy(
-                queue, replication, isLazy, mode, duplicates, recordsAge, replicatesDeadLetters, isPaused);
     }
 
     /** Returns a copy without the settings whose feature flags are disabled. */

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * mirrors ({@link Reconciliation}). See docs/internals/replication.md, "Publish and confirm".
  *
  * <pre>
- * start ──► not opened: appends, but commits nothing ──Open applied──► opened: commits ──higher epoch applied──► ended
+ * start ──► not opened ──Open applied──► opened: commits ──higher epoch applied, in any state──► ended
+ *                a holder has left the in-sync set │ ▲ Release applied
+ *                                                  ▼ │
+ *                               held back by {@link HolderRelease}
  *
  * publish ──► duplicate? ──no──► {@link LeaderOutput#accept} ──► append ──► journal, mirrors
  *                │yes                                               │
@@ -26,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * mirror acks, fsyncs ──► {@link #advance()} ──► committed ──► confirms to origins
  * </pre>
  *
- * Owned by the queue's executor. Call {@link #advance()} once after each batch of inputs. Time is supplied through
+ * A leader that is not opened, or is held back, appends but commits nothing. It may be held back from its start, and an
+ * eligible replica holds back only its confirms.
+ *
+ * <p>Owned by the queue's executor. Call {@link #advance()} once after each batch of inputs. Time is supplied through
  * {@link #tick}. Memory is limited to one comparison and one backfill per mirror at a time, plus the uncommitted events
  * in {@link ReplicaState}.
  */

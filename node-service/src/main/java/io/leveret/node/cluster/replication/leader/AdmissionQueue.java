@@ -1,7 +1,5 @@
 package io.leveret.node.cluster.replication.leader;
 
-import io.leveret.node.broker.queue.core.ServingState;
-import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
@@ -12,7 +10,6 @@ import io.leveret.node.cluster.replication.flow.InFlightBatches;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,10 +47,9 @@ public final class AdmissionQueue {
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
-    private final ServingState serving;
+    private final LeaderDriver driver;
     private final AdmissionScheduler scheduler;
     private final Consumer<OriginMessage.ToLeader> leader;
-    private final BooleanSupplier isThrottled;
 
     /** Waiting messages from publishers, and tasks that must run after them. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(0);
@@ -75,23 +71,16 @@ public final class AdmissionQueue {
 
     private long markedAtNanos;
 
-    /** Publishes are held back while {@code isThrottled} is true. Call {@link #endOfBatch} when that changes. */
-    AdmissionQueue(
-            ReplicaComponents replica,
-            LeaderCore core,
-            ServingState serving,
-            Consumer<OriginMessage.ToLeader> leader,
-            BooleanSupplier isThrottled) {
-        this.isThrottled = isThrottled;
+    AdmissionQueue(ReplicaComponents replica, LeaderDriver driver, Consumer<OriginMessage.ToLeader> leader) {
         this.replica = replica;
-        this.core = core;
-        this.serving = serving;
+        this.core = driver.core();
+        this.driver = driver;
         this.scheduler = replica.context().admissionScheduler;
         this.leader = leader;
         updateTargets();
     }
 
-    void add(OriginMessage.ToLeader message) {
+    public void add(OriginMessage.ToLeader message) {
         if (waiting.isEmpty() && tryAcquire(message)) {
             admit(message);
         } else {
@@ -118,10 +107,14 @@ public final class AdmissionQueue {
                 : 0;
     }
 
+    /** A refused publish is nacked immediately, so delayed confirms would not throttle its publisher. */
+    private boolean isThrottled() {
+        return core.isDelayingTransients() && driver.queue().storesRefusedPublishes();
+    }
+
     private boolean tryAcquire(Object entry) {
         long cost = cost(entry);
-        return cost == 0
-                || (!isThrottled.getAsBoolean() && scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes));
+        return cost == 0 || (!isThrottled() && scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes));
     }
 
     private void admit(Object entry) {
@@ -155,7 +148,7 @@ public final class AdmissionQueue {
             replica.endOfBatchTask().schedule();
             admit(dequeue());
         }
-        if (request == null && !waiting.isEmpty() && !isThrottled.getAsBoolean()) {
+        if (request == null && !waiting.isEmpty() && !isThrottled()) {
             requestCapacity();
         }
     }
@@ -297,9 +290,7 @@ public final class AdmissionQueue {
             cancelRequest();
             Object entry = dequeue();
             if (entry instanceof OriginMessage.Publish publish) {
-                serving.set(Reason.SHEDDING, true);
-                leader.accept(publish);
-                serving.set(Reason.SHEDDING, false);
+                driver.shed(publish);
             } else {
                 admit(entry);
             }

@@ -129,7 +129,7 @@ final class AutoDelete {
     }
 
     /** Cancels the timer and any pending usage query. */
-    void cancel() {
+    private void cancel() {
         currentQueryId++;
         isDecisionPending = false;
         isDeletionOverdue = false;

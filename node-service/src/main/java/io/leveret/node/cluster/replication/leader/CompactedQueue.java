@@ -9,7 +9,6 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
-import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.ServingState;
 import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.broker.queue.core.ServingState.Reason;
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the queue's executor, on which all stages complete. They fail with {@link QueueUnavailableException} once the queue is closed. {@link IndexMemory} limits its memory.
  */
-public final class CompactedQueue {
+public final class CompactedQueue extends QueueStore {
     private static final Logger LOG = LoggerFactory.getLogger(CompactedQueue.class);
 
     /** Limits the bodies that a new leader must read. */
@@ -61,7 +60,6 @@ public final class CompactedQueue {
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
-    private final QueueLeader queue;
     private final ServingState serving;
     private final LeaderOutput output;
     private final LiveMessages live;
@@ -84,10 +82,10 @@ public final class CompactedQueue {
     private boolean needsReload;
     private boolean isClosed;
 
-    CompactedQueue(ReplicaComponents replica, LeaderCore core, LeaderDriver driver, LeaderOutput output) {
+    CompactedQueue(ReplicaComponents replica, LeaderDriver driver, LeaderOutput output) {
+        super(driver.queue());
         this.replica = replica;
-        this.core = core;
-        this.queue = driver.queue();
+        this.core = driver.core();
         this.serving = driver.serving();
         this.output = output;
         this.live = replica.state().queue().live();
@@ -105,6 +103,7 @@ public final class CompactedQueue {
     }
 
     /** Whether the index is complete and the log is writable. The routing lease rules out an isolated former leader. */
+    @Override
     public boolean isServing() {
         return isWritable()
                 && !serving.has(Reason.UNOPENED)
@@ -246,6 +245,7 @@ public final class CompactedQueue {
     }
 
     /** Checks a value against the limits, and logs a refusal. A key can always be deleted, or get a value of the same size. */
+    @Override
     public boolean checkCapacity(String key, int bodyBytes) {
         MessageId id = index.get(key);
         LiveMessage previous = id == null ? null : live.get(id);
@@ -268,6 +268,7 @@ public final class CompactedQueue {
     // ---- publishes
 
     /** Whether a publish must be retried, because its fencing or its limits cannot be checked yet. */
+    @Override
     boolean mustDefer(Message message) {
         return replica.context().store.currentImage() == null
                 || (isLoading() && (memory.isFull() || live.bytes() + message.body().length > MAX_BODY_BYTES));
@@ -276,6 +277,7 @@ public final class CompactedQueue {
     /**
      * Appends a publish, or returns null if it is refused. A client's publish has its connection epoch in place of the exchange, so that a node which wakes from a freeze cannot overwrite what the client has sent through another.
      */
+    @Override
     @Nullable
     MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         boolean isWill = publishId != null && publishId.isDeadLetter();
@@ -298,6 +300,7 @@ public final class CompactedQueue {
     }
 
     /** Called for each message that enters the log. One from a backup yields to what a client has published meanwhile. */
+    @Override
     void onAppended(MessageId id, Message message) {
         if (RestorePublishIds.isRestore(message.publishId())) {
             MessageId current = index.get(message.routingKey());
@@ -320,6 +323,7 @@ public final class CompactedQueue {
     }
 
     /** Indexes all messages. Called again when older ones are merged from another replica. */
+    @Override
     void load() {
         needsReload = isLoading();
         if (!isLoading()) {
@@ -341,6 +345,7 @@ public final class CompactedQueue {
     /**
      * Keeps the superseded messages up to an id for a while, because a backup would miss a key whose value moves past the end of its snapshot. Returns false if they were not pinned before.
      */
+    @Override
     public boolean pin(MessageId snapshotEnd) {
         pinnedSweeps = PINNED_SWEEPS;
         boolean wasPinned = snapshotEnd.compareTo(pinnedUpTo) <= 0;
@@ -349,6 +354,7 @@ public final class CompactedQueue {
     }
 
     /** Removes the superseded messages. Their successors are earlier in the log, so no replica has only the removal. */
+    @Override
     void compact() {
         if (!isWritable()) {
             return;
@@ -425,6 +431,7 @@ public final class CompactedQueue {
     }
 
     /** Completes the writes that have become durable. */
+    @Override
     void endOfBatch() {
         while (!pendingWrites.isEmpty() && pendingWrites.element().lastEvent.compareTo(core.durable()) <= 0) {
             CompletableFuture<Void> future = pendingWrites.remove().future;

@@ -1,9 +1,6 @@
 package io.leveret.node.cluster.replication.leader;
 
-import io.leveret.model.definition.QueueKind;
-import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.VhostReplicationState;
+import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.DeletionRequest.Result;
 import io.leveret.node.broker.queue.DeletionRequest.Status;
@@ -14,68 +11,54 @@ import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.replication.context.ReplicaComponents;
-import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.context.UsageSource;
-import io.leveret.node.cluster.replication.core.LeaderCore;
-import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a locally led queue if it is empty or unused. From the check until the command is applied or refused, the
  * leader is <em>fenced</em>: it takes no messages and no consumers. The command names the epoch, so it has no effect
- * once another leader may have taken any. Owned by the queue's executor.
+ * once another leader may have taken any. Deterministic; owned by the queue's executor.
  */
-final class ConditionalDeleter {
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final DeletionRequest IF_EMPTY = new DeletionRequest(false, true, Definitions.INTERNAL_AUTHOR);
+public final class ConditionalDeleter {
+    static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final ReplicaComponents replica;
-    private final ReplicaContext context;
-    private final LeaderCore core;
-    private final QueueLeader queue;
+    private final LeaderDriver driver;
     private final ServingState serving;
+    private final SerialExecutor executor;
+    private final Supplier<ClusterImage> metadata;
+    private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer;
 
-    private @Nullable Cancellable orphanTimer;
-
-    ConditionalDeleter(ReplicaComponents replica, LeaderCore core, LeaderDriver driver) {
-        this.replica = replica;
-        this.context = replica.context();
-        this.core = core;
-        this.queue = driver.queue();
+    /** @param proposer proposes a command for an author, and fails if the outcome is unknown */
+    public ConditionalDeleter(
+            LeaderDriver driver,
+            SerialExecutor executor,
+            Supplier<ClusterImage> metadata,
+            BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer) {
+        this.driver = driver;
         this.serving = driver.serving();
-    }
-
-    void start() {
-        if (QueueKind.of(replica.name()) == QueueKind.DELAY) {
-            scheduleOrphanCheck(false);
-        }
+        this.executor = executor;
+        this.metadata = metadata;
+        this.proposer = proposer;
     }
 
     /**
      * Deletes the queue if it meets the conditions. The stage fails if this leader cannot decide that now.
      *
-     * @param seesAllConsumers false if other nodes may have consumers that have not subscribed at this leader yet
+     * @param idleNanos the result of {@link UsageSource#idleNanos}, if other nodes may have consumers
      */
-    CompletionStage<Result> deleteIf(DeletionRequest request, boolean seesAllConsumers) {
-        if (!request.ifUnused() || seesAllConsumers) {
-            return decide(request, Long.MAX_VALUE);
-        }
-        return context.origins().usage()
-                .idleNanos(replica.incarnation())
-                .thenComposeAsync(idleNanos -> decide(request, idleNanos), replica.executor());
-    }
-
-    private CompletionStage<Result> decide(DeletionRequest request, long idleNanos) {
+    public CompletionStage<Result> deleteIf(DeletionRequest request, long idleNanos) {
         if (!serving.allows(Operation.DELETE)) {
             return CompletableFuture.failedFuture(undecided());
         }
+        QueueLeader queue = driver.queue();
         Result result = request.evaluate(queue.counts(), queue.statistics().pendingDeadLetters());
         if (result.status() != Status.DELETED) {
             return CompletableFuture.completedFuture(result);
@@ -93,7 +76,7 @@ final class ConditionalDeleter {
     }
 
     private @Nullable QueuePlacement placement() {
-        return context.store.cluster().placement(replica.incarnation());
+        return metadata.get().placement(driver.core().placement().incarnation());
     }
 
     private boolean mayLackMessages() {
@@ -102,50 +85,27 @@ final class ConditionalDeleter {
     }
 
     private void propose(DeletionRequest request, CompletableFuture<Void> deleted) {
-        ClusterCommand command =
-                new ClusterCommand.DeleteChecked(replica.incarnation(), core.epoch(), request.ifEmpty());
-        context.store
-                .propose(command, request.author())
+        ReplicaSet led = driver.core().placement();
+        proposer.apply(
+                        new ClusterCommand.DeleteChecked(led.incarnation(), led.epoch(), request.ifEmpty()),
+                        request.author())
                 .whenCompleteAsync(
                         (outcome, failure) -> {
                             if (failure == null && !outcome.isRefused()) {
                                 deleted.complete(null);
                             } else if (failure != null && !serving.has(Reason.CLOSED)) {
                                 // The command may still be applied, so the fence must stay until there is an outcome.
-                                replica.executor().schedule(() -> propose(request, deleted), RETRY_NANOS);
+                                executor.schedule(() -> propose(request, deleted), RETRY_NANOS);
                             } else {
                                 // A refused retry may follow an attempt that has deleted the queue.
                                 serving.set(Reason.FENCED, placement() == null);
                                 deleted.completeExceptionally(undecided());
                             }
                         },
-                        replica.executor());
+                        executor);
     }
 
     private static QueueUnavailableException undecided() {
         return new QueueUnavailableException("the leader cannot check the conditions now");
-    }
-
-    private void scheduleOrphanCheck(boolean wasOrphan) {
-        long delayNanos = Math.max(RETRY_NANOS, context.settings.autoDeleteGraceNanos());
-        orphanTimer = replica.executor().schedule(() -> checkOrphan(wasOrphan), delayNanos);
-    }
-
-    /** Deletes an empty delay queue that has no exchange twice in a row. A new one is declared before its exchange. */
-    private void checkOrphan(boolean wasOrphan) {
-        ClusterImage image = context.store.cluster();
-        boolean isOrphan = DelayQueue.isOrphan(replica.name(), image.definitions())
-                && image.definitions().role(replica.name().vhost()) == VhostReplicationState.Role.ACTIVE
-                && new FeatureFlags(image).isEnabled(Feature.ATOMIC_DELETION);
-        if (isOrphan && wasOrphan && replica.state().queue().live().count() == 0) {
-            deleteIf(IF_EMPTY, true);
-        }
-        scheduleOrphanCheck(isOrphan);
-    }
-
-    void close() {
-        if (orphanTimer != null) {
-            orphanTimer.cancel();
-        }
     }
 }

@@ -3,6 +3,8 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.BodyFetcher;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
@@ -39,16 +41,16 @@ public final class CorruptBodyRepairer {
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
+    private final ServingState serving;
     private final ReplicaOutput output;
     private final Set<MessageId> idsInRepair = new HashSet<>();
     /** When each message was first requested from other replicas. The timeout excludes the prior wait for memory. */
     private final Map<MessageId, Long> firstRequestNanos = new HashMap<>();
 
-    private boolean isClosed;
-
-    CorruptBodyRepairer(ReplicaComponents replica, LeaderCore core, ReplicaOutput output) {
+    CorruptBodyRepairer(ReplicaComponents replica, LeaderDriver driver, ReplicaOutput output) {
         this.replica = replica;
-        this.core = core;
+        this.core = driver.core();
+        this.serving = driver.serving();
         this.output = output;
     }
 
@@ -56,7 +58,7 @@ public final class CorruptBodyRepairer {
     public void repair(BodyReader.Request read) {
         LiveMessage entry = replica.state().queue().live().get(read.id());
         boolean isObsolete = entry == null || entry.message() != null || entry.position() != read.position();
-        if (!isObsolete && !isClosed && idsInRepair.add(read.id())) {
+        if (!isObsolete && !serving.has(Reason.CLOSED) && idsInRepair.add(read.id())) {
             fetch(read.id());
         }
     }
@@ -73,7 +75,7 @@ public final class CorruptBodyRepairer {
     }
 
     private void sendRequest(MessageId id, MessagePool.Share memory) {
-        if (isClosed) {
+        if (serving.has(Reason.CLOSED)) {
             memory.close();
             return;
         }
@@ -91,7 +93,7 @@ public final class CorruptBodyRepairer {
     }
 
     private void onFetched(MessageId id, BodyFetcher.FetchResult result) {
-        if (isClosed) {
+        if (serving.has(Reason.CLOSED)) {
             return;
         }
         MessageCopy copy = result.copy();
@@ -119,9 +121,5 @@ public final class CorruptBodyRepairer {
                             new ReplicaRecord.Backfilled(copy), replica.state().end(), output);
         }
         replica.endOfBatchTask().schedule();
-    }
-
-    void close() {
-        isClosed = true;
     }
 }

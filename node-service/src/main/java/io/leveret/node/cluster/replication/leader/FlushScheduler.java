@@ -3,6 +3,8 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
@@ -19,6 +21,7 @@ import java.util.List;
 final class FlushScheduler {
     private final MirrorStreams streams;
     private final LeaderCore core;
+    private final ServingState serving;
     private final ReplicaLoop loop;
     private final CoalescingTimer.Task delayedFlush;
     private final CoalescingTimer.Task lazyCommitPoint;
@@ -30,11 +33,10 @@ final class FlushScheduler {
     /** Whether the publish that is being handled may linger. */
     private boolean isLingering;
 
-    private boolean isClosed;
-
-    FlushScheduler(ReplicaComponents replica, MirrorStreams streams, LeaderCore core) {
+    FlushScheduler(ReplicaComponents replica, MirrorStreams streams, LeaderDriver driver) {
         this.streams = streams;
-        this.core = core;
+        this.core = driver.core();
+        this.serving = driver.serving();
         this.loop = replica.disk().loop();
         this.delayedFlush = loop.shortDelay().newTask(replica.executor().withErrorHandling(this::flushAll));
         this.lazyCommitPoint =
@@ -79,7 +81,7 @@ final class FlushScheduler {
     void endOfBatch() {
         if (needsImmediateFlush) {
             needsImmediateFlush = false;
-            streams.flush(core);
+            streams.flush();
             if (isPersistentPublishPending) {
                 isPersistentPublishPending = false;
                 loop.onUrgentFlush();
@@ -97,12 +99,8 @@ final class FlushScheduler {
     }
 
     private void flushAll() {
-        if (!isClosed) {
-            streams.flushAll(core);
+        if (!serving.has(Reason.CLOSED)) {
+            streams.flushAll();
         }
-    }
-
-    void close() {
-        isClosed = true;
     }
 }

@@ -1,5 +1,9 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.ServingState;
@@ -29,6 +33,8 @@ public final class LeaderDriver {
     private final QueueCopyHandler.MessageReader reader;
     private final PlannedMove plannedMove;
 
+    private QueueStore store;
+
     /** Serves a passive cluster's requests to copy this queue. Created on the first request. */
     private @Nullable QueueCopyHandler copyHandler;
 
@@ -40,6 +46,7 @@ public final class LeaderDriver {
         serving.set(Reason.UNOPENED, !core.placement().isOpened());
         this.core = core;
         this.queue = queueFactory.apply(serving);
+        this.store = new QueueStore(queue);
         this.reader = reader;
         this.plannedMove = new PlannedMove(core, queue, serving, moveTimeouts);
     }
@@ -52,6 +59,19 @@ public final class LeaderDriver {
 
     public ServingState serving() {
         return serving;
+    }
+
+    public LeaderCore core() {
+        return core;
+    }
+
+    /** Returns a {@link CompactedQueue} if the queue is compacted, and its vhost is active. */
+    public QueueStore store() {
+        return store;
+    }
+
+    void setStore(QueueStore newStore) {
+        store = newStore;
     }
 
     public QueueLeader queue() {
@@ -80,11 +100,28 @@ public final class LeaderDriver {
      * queue that has already applied the promotion of a passive vhost.
      */
     public void onOriginMessage(OriginMessage.ToLeader message) {
-        if (serving.allows(Operation.PUBLISH)) {
+        boolean mustDefer = message instanceof OriginMessage.Publish publish && store.mustDefer(publish.message());
+        if (serving.allows(Operation.PUBLISH) && !mustDefer) {
             core.onMessage(message);
         } else {
             core.refuse(message);
         }
+    }
+
+    /** Nacks a publish that has waited beyond its deadline, unless the queue has accepted it before. */
+    public void shed(OriginMessage.Publish publish) {
+        serving.set(Reason.SHEDDING, true);
+        onOriginMessage(publish);
+        serving.set(Reason.SHEDDING, false);
+    }
+
+    /** Implements {@code LeaderOutput.accept}. */
+    public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
+        if (!serving.allows(Operation.ACCEPT)) {
+            queue.ledger().onDeclined(MessageOutcome.OVERLOADED, message);
+            return null;
+        }
+        return store.publish(message, publishId, floor, isResent);
     }
 
     /** See {@link QueueCopyHandler#handle}. */
@@ -98,11 +135,13 @@ public final class LeaderDriver {
 
     /** Advances the commit point, and completes the requests that were waiting for it. */
     public void endOfBatch() {
+        store.compact();
         core.advance();
         queue.onCommitted(core.committed(), core.durable(), core.state().end());
         if (copyHandler != null) {
             copyHandler.endOfBatch();
         }
+        store.endOfBatch();
     }
 
     public void tick(long nowNanos) {

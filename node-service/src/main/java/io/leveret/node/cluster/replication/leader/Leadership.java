@@ -1,29 +1,22 @@
 package io.leveret.node.cluster.replication.leader;
 
-import io.leveret.model.NodeName;
-import io.leveret.model.control.MessageTrace;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MessageOutcome;
-import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.DeletionRequest;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
-import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueDeletionListener;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.RecentMessages;
 import io.leveret.node.broker.queue.core.ServingState;
-import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.replication.context.BackfillReader;
@@ -40,33 +33,22 @@ import io.leveret.node.cluster.replication.core.PlannedMove;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
-import io.leveret.node.cluster.replication.core.ReplicaState;
-import io.leveret.node.cluster.replication.core.copy.ChecksumPage;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.cluster.replication.flow.MirrorWindows;
 import io.leveret.node.cluster.replication.storage.CoalescingTimer;
 import io.leveret.node.cluster.replication.storage.ReplicaDisk;
-import io.leveret.node.runtime.Cancellable;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader role of a local replica during one epoch. Connects a {@link LeaderDriver} to the journal, the peer links
  * and the cluster metadata. Created and closed when the queue's leader changes. Owned by the queue's executor.
  */
 public final class Leadership implements LeaderOutput, QueueDeletionListener {
-    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
-
     private final ReplicaComponents replica;
     private final ReplicaContext context;
     private final ReplicaDisk disk;
@@ -84,33 +66,26 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final ServingState serving;
     private final AdmissionQueue admission;
     private final QueueDeleter deleter;
-    private final ConditionalDeleter conditionalDeleter;
-    private final AutoDelete autoDelete;
     private final CorruptBodyRepairer bodyRepairer;
     private final ReplicationStatusReporter statusReporter;
-
+    private final ConfirmTracer tracer;
     private final CoalescingTimer.Task lagCheck;
-
-    private @Nullable ConfirmTrace trace;
-    private @Nullable CompactedQueue compacted;
-
-    private boolean isConsumerLost;
 
     public Leadership(ReplicaComponents replica, ReplicaSet placement, QueuePolicy policy) {
         this.replica = replica;
         this.context = replica.context();
         this.disk = replica.disk();
         this.windows = new MirrorWindows(context.peerBacklog);
-        this.streams = new MirrorStreams(replica, windows);
         this.backfillReader = new BackfillReader(replica);
-        ReplicaState state = replica.state();
         this.incompleteEpoch = context.recoveredPromotions.takeIncompleteEpoch(placement);
         Inheritance inheritance = inherit(placement);
         this.isPlanned = inheritance.isPlanned();
         LeaderProposals proposals = new LeaderProposals(replica.incarnation(), replica.executor(), context);
-        this.core = new LeaderCore(state, placement, policy.replication(), this, proposals);
+        this.core = new LeaderCore(replica.state(), placement, policy.replication(), this, proposals);
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
+        this.streams = new MirrorStreams(replica, core, windows);
+        this.tracer = new ConfirmTracer(replica, core);
         this.statusReporter = new ReplicationStatusReporter(replica, core, windows);
         this.recentMessages = new RecentMessages(core, replica.executor());
         this.driver = new LeaderDriver(
@@ -122,21 +97,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.queue = driver.queue();
         this.serving = driver.serving();
         queue.ledger().attach(context.outcomes.newRecorder(replica.name()), placement.isOpened());
-        this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
-        this.bodyRepairer = new CorruptBodyRepairer(replica, core, this);
-        // A refused publish is nacked immediately, so delayed confirms would not throttle its publisher.
-        this.admission = new AdmissionQueue(
-                replica,
-                core,
-                serving,
-                this::handleOriginMessage,
-                () -> core().isDelayingTransients() && queue().storesRefusedPublishes());
-        this.deleter = new QueueDeleter(replica, driver, placement.epoch());
-        this.conditionalDeleter = new ConditionalDeleter(replica, core, driver);
-        // The metadata marks an epoch as opened before its leader starts only for a newly declared queue.
-        this.autoDelete = new AutoDelete(
-                replica.executor(), serving, context.settings.autoDeleteGraceNanos(), placement.isOpened(), deleter);
-        this.flushScheduler = new FlushScheduler(replica, streams, core);
+        this.restoreHandler = new RestoreHandler(replica, driver, policy.queue());
+        this.bodyRepairer = new CorruptBodyRepairer(replica, driver, this);
+        this.admission = new AdmissionQueue(replica, driver, this::handleOriginMessage);
+        this.deleter = new QueueDeleter(replica, driver);
+        this.flushScheduler = new FlushScheduler(replica, streams, driver);
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
@@ -177,7 +142,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             core.enableEviction(context.eviction);
         }
         restoreHandler.start();
-        conditionalDeleter.start();
         configureQueue(policy);
         serving.set(Reason.NO_MAJORITY, context.isMajorityLost());
         serving.set(Reason.SHUTDOWN, context.deliveredIdsFile.isRecorded(replica.generation()));
@@ -185,7 +149,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         queue.setReplicatingDeadLetters(policy.replicatesDeadLetters());
         // An epoch that is already open belongs to a new queue, which has had no consumers.
         if (!core.placement().isOpened() && queue.beginClaimWait()) {
-            context.origins().claims()
+            context.origins()
+                    .claims()
                     .whenClaimed(replica.incarnation(), epoch(), isPlanned ? ReplicaSet.NO_NODE : previousLeader)
                     .thenRunAsync(queue::endClaimWait, replica.executor());
         }
@@ -203,15 +168,26 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             replica.endOfBatchTask().schedule();
         }
         MessageId id = recentMessages.append(event);
-        if (compacted != null && event instanceof QueueEvent.Published published) {
-            compacted.onAppended(id, published.message());
+        if (event instanceof QueueEvent.Published published) {
+            driver.store().onAppended(id, published.message());
         }
         return id;
     }
 
-    /** Returns null unless the queue is compacted, and its vhost is active. */
-    public @Nullable CompactedQueue compacted() {
-        return compacted;
+    public LeaderDriver driver() {
+        return driver;
+    }
+
+    public QueueDeleter deleter() {
+        return deleter;
+    }
+
+    public RestoreHandler restoreHandler() {
+        return restoreHandler;
+    }
+
+    public ConfirmTracer tracer() {
+        return tracer;
     }
 
     public long epoch() {
@@ -235,11 +211,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return serving;
     }
 
-    /** See {@link LeaderCore#updatePlacement}. */
-    public boolean updatePlacement(ReplicaSet placement) {
-        return driver.updatePlacement(placement);
-    }
-
     /** Applies a change of the policy, arguments or configuration. */
     public void configure(QueuePolicy policy) {
         core.configure(policy.replication());
@@ -261,23 +232,15 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private void setCompacting(boolean isEnabled) {
-        if (isEnabled && compacted == null) {
-            compacted = new CompactedQueue(replica, core, driver, this);
-        } else if (!isEnabled && compacted != null) {
+        if (isEnabled && !(driver.store() instanceof CompactedQueue)) {
+            driver.setStore(new CompactedQueue(replica, driver, this));
+        } else if (!isEnabled && driver.store() instanceof CompactedQueue compacted) {
             compacted.close();
-            compacted = null;
+            driver.setStore(new QueueStore(queue));
         }
-    }
-
-    public void onOriginMessage(OriginMessage.ToLeader message) {
-        admission.add(message);
     }
 
     private void handleOriginMessage(OriginMessage.ToLeader message) {
-        if (compacted != null && message instanceof OriginMessage.Publish next && compacted.mustDefer(next.message())) {
-            core.refuse(message);
-            return;
-        }
         if (message instanceof OriginMessage.Publish publish && publish.mayLinger()) {
             flushScheduler.setLingering(true);
             disk.loop().onLingeringPublish();
@@ -290,29 +253,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return admission;
     }
 
-    public void restore(RestorePage page, CompletableFuture<RestorePage.Progress> future) {
-        if (serving.allows(Operation.RESTORE) && (compacted == null || compacted.isServing())) {
-            restoreHandler.put(page, compacted, future);
-            replica.endOfBatchTask().schedule();
-            return;
-        }
-        String cause = "its leader is moving, or has no majority of the cluster";
-        if (serving.has(Reason.FENCED)) {
-            cause = "the queue is being deleted";
-        } else if (serving.has(Reason.PASSIVE) || serving.has(Reason.SWITCHOVER)) {
-            cause = VhostReplicationState.passiveMessage(replica.name().vhost());
-        }
-        future.completeExceptionally(new QueueUnavailableException(cause));
-    }
-
     /** See {@link LeaderDriver#handleCopyRequest}. */
     public void handleCopyRequest(QueueCopyRequest request, AtomicLong budget, Consumer<QueueCopyResponse> callback) {
-        if (request instanceof QueueCopyRequest.SetConsumerStatus update) {
-            autoDelete.setInUseRemotely(update.isInUse() && replica.isAutoDelete());
-        }
         if (request instanceof QueueCopyRequest.SetConsumerStatus
                 || request instanceof QueueCopyRequest.GetConsumerStatus) {
-            callback.accept(new QueueCopyResponse.ConsumerStatus(autoDelete.isInUse()));
+            callback.accept(deleter.handleConsumerStatus(request));
             return;
         }
         driver.handleCopyRequest(request, budget, context.clock.nanoTime(), callback);
@@ -321,53 +266,14 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    /** Handles a {@link QueueCopyRequest.Checksum}. The callback may run on any thread. */
-    public void computeChecksums(IdRangeSet ids, Executor worker, Consumer<QueueCopyResponse> callback) {
-        ChecksumPage page = ChecksumPage.select(core, ids);
-        if (page == null) {
-            callback.accept(new QueueCopyResponse.Refused("its leader is changing"));
-            return;
-        }
-        disk.readCopies(
-                page.messages(),
-                copies -> replica.executor().run(() -> {
-                    boolean isClosed = serving.has(Reason.CLOSED);
-                    if (isClosed
-                            || !page.isFullyRead(copies, core.state().queue().live())) {
-                        callback.accept(new QueueCopyResponse.Refused(
-                                isClosed ? "its leader is changing" : "a message cannot be read from disk"));
-                        return;
-                    }
-                    try {
-                        worker.execute(() -> callback.accept(page.toResponse(replica.incarnation(), copies)));
-                    } catch (RejectedExecutionException e) {
-                        callback.accept(new QueueCopyResponse.Refused("its node is busy with other verifications"));
-                    }
-                }));
-    }
-
     /** Ends a batch of work: commits events, responds to publishers, and sends the new events to the mirrors. */
     public void endOfBatch() {
         admission.endOfBatch();
-        if (compacted != null) {
-            compacted.compact();
-        }
         driver.endOfBatch();
-        if (compacted != null) {
-            compacted.endOfBatch();
-        }
-        if (trace != null) {
-            trace.checkProgress();
-        }
+        tracer.checkProgress();
         restoreHandler.endOfBatch();
         flushScheduler.endOfBatch();
-        for (MirrorSession session : windows.pollFullSessions(core)) {
-            LOG.debug(
-                    "queue {}: the mirror on node {} has too many unacknowledged events",
-                    replica.name(),
-                    session.node());
-            core.endSession(session);
-        }
+        streams.endFullSessions();
         scheduleLagCheck();
     }
 
@@ -392,28 +298,14 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Returns whether this leader has no timeout pending, and therefore needs no regular ticks. */
     public boolean isIdle() {
-        return core.isIdle() && admission.isEmpty() && !plannedMove().isInProgress();
+        return core.isIdle() && admission.isEmpty() && !driver.plannedMove().isInProgress();
     }
 
     /** Called when the link to another replica closes. */
     public void onDisconnected(int node) {
-        streams.flush(core); // first, or buffered events would be charged to the node's next session
+        streams.flush(); // first, or buffered events would be charged to the node's next session
         windows.remove(node);
         core.onDisconnected(node);
-    }
-
-    /** Traces the next published message until it is confirmed. Concurrent callers share the same trace. */
-    public CompletionStage<MessageTrace> traceNext() {
-        if (trace != null) {
-            return trace.result();
-        }
-        ConfirmTrace newTrace = new ConfirmTrace(core, context);
-        Cancellable timeout = replica.executor().schedule(newTrace::finish, ConfirmTrace.TIMEOUT_NANOS);
-        trace = newTrace;
-        return newTrace.result().whenComplete((result, failure) -> {
-            timeout.cancel();
-            trace = null;
-        });
     }
 
     public ReplicationStatus status() {
@@ -426,22 +318,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         serving.set(Reason.SHUTDOWN, true);
     }
 
-    public PlannedMove plannedMove() {
-        return driver.plannedMove();
-    }
-
-    /** Proposes to replace a failed mirror with an empty one, which is safe because this leader is healthy. */
-    public void rebuildMirror(NodeName node, long generation) {
-        ReplicaSet placement = replica.peers().placement();
-        if (placement == null || !placement.isOpened()) {
-            return;
-        }
-        ReplicaSet.Replica mirror = placement.replica(context.nodeNumbers().number(node));
-        if (mirror != null && mirror.generation() == generation && !mirror.isAbandoned()) {
-            context.proposals.rebuild(replica.incarnation(), node, core.epoch(), generation);
-        }
-    }
-
     public CorruptBodyRepairer bodyRepairer() {
         return bodyRepairer;
     }
@@ -449,16 +325,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public void close() {
         serving.set(Reason.CLOSED, true);
         setCompacting(false);
-        flushScheduler.close();
         admission.close();
-        if (trace != null) {
-            trace.finish();
-        }
-        autoDelete.cancel();
+        tracer.finish();
         deleter.close();
-        conditionalDeleter.close();
         restoreHandler.close();
-        bodyRepairer.close();
         windows.close();
         driver.close();
         backfillReader.close();
@@ -471,45 +341,9 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         close();
     }
 
-    /** Cancels the consumers of the deleted queue, and counts its messages. */
-    public void onDeleted(DeletionNotice notice) {
-        deleter.onDeleted(notice);
-    }
-
-    /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */
-    public boolean isDeletionPending() {
-        return !serving.allows(Operation.CONSUME) || autoDelete.isDecisionPending();
-    }
-
-    /** See {@link ConditionalDeleter#deleteIf}. */
-    public CompletionStage<DeletionRequest.Result> deleteIf(DeletionRequest request) {
-        return conditionalDeleter.deleteIf(request, autoDelete.seesAllConsumers());
-    }
-
-    /** Closes a consumer whose peer link has closed. Delays auto-deletion, as the consumer may reconnect shortly. */
-    public void closeLostConsumer(LeaderSubscription consumer) {
-        autoDelete.onConsumerLost();
-        isConsumerLost = true;
-        consumer.close();
-        isConsumerLost = false;
-    }
-
-    /** Called when a client declares the queue. */
-    public void onDeclared() {
-        deleter.onUsed();
-        autoDelete.onDeclared();
-    }
-
-    /** Called before a consumer is closed because its node has lost the majority. Its client may reconnect. */
-    public void onConsumerInterrupted() {
-        autoDelete.onConsumerLost();
-    }
-
     @Override
     public void onLastConsumerLeft() {
-        if (replica.isAutoDelete()) {
-            autoDelete.onLastConsumerLeft(isConsumerLost);
-        }
+        deleter.onLastConsumerLeft();
     }
 
     @Override
@@ -531,23 +365,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        // Flush first, so that this message does not overtake buffered events.
-        streams.flush(core);
-        boolean isNewSession = message instanceof ReplicaMessage.Adopt
-                || message instanceof ReplicaMessage.CutBegin
-                || message instanceof ReplicaMessage.Survey;
-        if (isNewSession) {
-            windows.remove(node);
-        }
-        replica.links().send(node, message);
+        streams.send(node, message);
     }
 
     @Override
     public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
-        // A reconnected mirror may lack more events than fit into its send window. Do not encode the excess.
-        if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
-            streams.add(event, disk.encodedHead(event), sessions, core);
-        }
+        streams.add(event, sessions);
         flushScheduler.onEvent(event);
         replica.endOfBatchTask().schedule();
     }
@@ -570,16 +393,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
-        if (!serving.allows(Operation.ACCEPT)) {
-            queue.ledger().onDeclined(MessageOutcome.OVERLOADED, message);
-            return null;
-        }
         restoreHandler.beforePublish();
-        MessageId id = compacted != null
-                ? compacted.publish(message, publishId, floor, isResent)
-                : queue.publish(message, publishId, floor, isResent);
-        if (trace != null && id != null) {
-            trace.onAccepted(id, message);
+        MessageId id = driver.accept(message, publishId, floor, isResent);
+        if (id != null) {
+            tracer.onAccepted(id, message);
         }
         return id;
     }
@@ -624,9 +441,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     public void onMerged(MessageId id) {
         context.totals.recordMerged();
         queue.onMerged(id);
-        if (compacted != null) {
-            compacted.load();
-        }
+        driver.store().load();
     }
 
     @Override

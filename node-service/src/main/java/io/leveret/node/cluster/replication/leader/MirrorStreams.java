@@ -5,10 +5,9 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
-import io.leveret.node.cluster.replication.context.ReplicaContext;
-import io.leveret.node.cluster.replication.context.ReplicaLinks;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
+import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
@@ -18,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends one queue's events to its mirrors. Each event is encoded once, for the journal and all mirrors. A batch is sent
@@ -30,8 +31,10 @@ final class MirrorStreams {
     /** A mirror keeps events in memory until they are committed, so it soon learns the commit of a larger frame. */
     private static final int MAX_LAZY_COMMIT_BYTES = 4 << 10;
 
-    private final ReplicaContext context;
-    private final ReplicaLinks links;
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorStreams.class);
+
+    private final ReplicaComponents replica;
+    private final LeaderCore core;
     private final MirrorWindows windows;
 
     /** The buffered events, and the sessions to which they will be sent. */
@@ -56,29 +59,33 @@ final class MirrorStreams {
 
     private boolean hasSentEvents;
 
-    MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
-        this.context = replica.context();
-        this.links = replica.links();
+    MirrorStreams(ReplicaComponents replica, LeaderCore core, MirrorWindows windows) {
+        this.replica = replica;
+        this.core = core;
         this.windows = windows;
     }
 
-    void add(ReplicaRecord.Event event, ByteBuffer header, List<MirrorSession> sessions, LeaderCore core) {
+    void add(ReplicaRecord.Event event, List<MirrorSession> sessions) {
+        // A reconnected mirror may lack more events than fit into its send window. Do not encode the excess.
+        if (sessions.size() == 1 && windows.isFull(sessions.get(0))) {
+            return;
+        }
         if (!sessions.equals(receivers)) {
-            flush(core);
+            flush();
         }
         receivers = sessions;
         Message message = ReplicaRecordCodec.messageOf(event);
-        bufferedBytes += ReplicaMessageCodec.addRecord(buffers, header, message);
+        bufferedBytes += ReplicaMessageCodec.addRecord(buffers, replica.disk().encodedHead(event), message);
         eventCount++;
         lastEvent = event.id();
         hasMerged |= event instanceof ReplicaRecord.Merged merged && !merged.isFromActive();
         hasPersistent |= message != null && message.isPersistent();
-        if (message != null && context.mayShareBody(message)) {
+        if (message != null && replica.context().mayShareBody(message)) {
             // A body that is shared between queues must be the last part of its frame, so send the frame now.
             buffers.remove(buffers.size() - 1);
-            send(receivers, message.body(), core);
+            send(receivers, message.body());
         } else if (bufferedBytes > MAX_FRAME_BYTES) {
-            flush(core);
+            flush();
         }
     }
 
@@ -100,21 +107,43 @@ final class MirrorStreams {
     }
 
     /** Sends the buffered events, if any. */
-    void flush(LeaderCore core) {
+    void flush() {
         if (eventCount > 0) {
-            send(receivers, null, core);
+            send(receivers, null);
         }
     }
 
     /** Sends the buffered events, and the latest commit point even if no events are buffered. */
-    void flushAll(LeaderCore core) {
-        flush(core);
+    void flushAll() {
+        flush();
         if (!awaitingCommit.isEmpty()) {
-            send(awaitingCommit, null, core);
+            send(awaitingCommit, null);
         }
     }
 
-    private void send(List<MirrorSession> sessions, byte @Nullable [] sharedBody, LeaderCore core) {
+    /** Sends a message after the buffered events. */
+    void send(int node, ReplicaMessage message) {
+        flush();
+        boolean isNewSession = message instanceof ReplicaMessage.Adopt
+                || message instanceof ReplicaMessage.CutBegin
+                || message instanceof ReplicaMessage.Survey;
+        if (isNewSession) {
+            windows.remove(node);
+        }
+        replica.links().send(node, message);
+    }
+
+    void endFullSessions() {
+        for (MirrorSession session : windows.pollFullSessions(core)) {
+            LOG.debug(
+                    "queue {}: the mirror on node {} has too many unacknowledged events",
+                    replica.name(),
+                    session.node());
+            core.endSession(session);
+        }
+    }
+
+    private void send(List<MirrorSession> sessions, byte @Nullable [] sharedBody) {
         ByteBuffer[] frame = new ByteBuffer[1 + buffers.size()];
         for (int i = 1; i < frame.length; i++) {
             frame[i] = buffers.get(i - 1);
@@ -122,14 +151,14 @@ final class MirrorStreams {
         InFlightBatches.Batch batch = new InFlightBatches.Batch(lastEvent, bufferedBytes, hasPersistent);
         for (int i = 0; i < sessions.size(); i++) {
             MirrorSession session = sessions.get(i);
-            if (links.isBound(session.node())
+            if (replica.links().isBound(session.node())
                     && (eventCount == 0
                             ? !windows.isFull(session)
                             : windows.tryAdd(session, batch, !hasMerged && core.isNeeded(session.node())))) {
                 RecordWriter header = new RecordWriter(64);
                 ReplicaMessageCodec.writeEventsHead(header, core.epoch(), session.id(), core.committed(), eventCount);
                 frame[0] = header.view();
-                links.send(session.node(), TrafficClass.LIVE, sharedBody, frame);
+                replica.links().send(session.node(), TrafficClass.LIVE, sharedBody, frame);
             }
         }
         if (sessions.equals(awaitingCommit)) {

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueCounts;
@@ -8,12 +9,15 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import io.leveret.node.cluster.replication.leader.RestorePage.Progress;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes messages from a backup into a locally led queue. A backup includes unacked messages, so it may exceed the
@@ -23,15 +27,19 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreHandler {
     private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
 
+    private final ReplicaComponents replica;
+    private final LeaderDriver driver;
     private final LeaderCore core;
     private final QueueLeader queue;
     private final ArrayDeque<PendingPage> pending = new ArrayDeque<>(0);
     private QueueSettings settings;
     private boolean limitsSuspended;
 
-    RestoreHandler(LeaderCore core, QueueLeader queue, QueueSettings settings) {
-        this.core = core;
-        this.queue = queue;
+    RestoreHandler(ReplicaComponents replica, LeaderDriver driver, QueueSettings settings) {
+        this.replica = replica;
+        this.driver = driver;
+        this.core = driver.core();
+        this.queue = driver.queue();
         this.settings = settings;
     }
 
@@ -47,9 +55,11 @@ public final class RestoreHandler {
         queue.configure(limitsSuspended ? updated.withoutLengthLimits() : updated);
     }
 
-    /** Reinstates the queue's length limits, which are suspended during a restore. */
+    /** Reinstates the queue's length limits, which are suspended during a restore, unless the publish is shed. */
     void beforePublish() {
-        setLimitsSuspended(false);
+        if (driver.serving().allows(Operation.ACCEPT)) {
+            setLimitsSuspended(false);
+        }
     }
 
     private void setLimitsSuspended(boolean suspended) {
@@ -59,13 +69,22 @@ public final class RestoreHandler {
         }
     }
 
-    void put(RestorePage page, @Nullable CompactedQueue compacted, CompletableFuture<Progress> future) {
+    public void put(RestorePage page, CompletableFuture<Progress> future) {
+        if (driver.serving().allows(Operation.RESTORE) && driver.store().isServing()) {
+            append(page, future);
+            replica.endOfBatchTask().schedule();
+        } else {
+            future.completeExceptionally(new QueueUnavailableException(describeRefusal(driver.serving())));
+        }
+    }
+
+    private void append(RestorePage page, CompletableFuture<Progress> future) {
         long restoredCount = RestorePublishIds.restoredCount(core.state(), page.restoreId());
         long index = restoredCount + 1 - page.firstNumber();
         for (; index >= 0 && index < page.messages().size(); index++) {
             SavedMessage saved = page.messages().get((int) index);
             Message message = saved.message();
-            if (compacted != null && !compacted.checkCapacity(message.routingKey(), message.body().length)) {
+            if (!driver.store().checkCapacity(message.routingKey(), message.body().length)) {
                 future.completeExceptionally(
                         new QueueFullException(
                                 "the retained store is full. Give the nodes a larger heap or delete retained messages, and repeat the restore"));
@@ -77,6 +96,15 @@ public final class RestoreHandler {
         QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
         Progress progress = new Progress(restoredCount, counts.messages());
         pending.add(new PendingPage(core.state().end(), progress, future));
+    }
+
+    private String describeRefusal(ServingState serving) {
+        if (serving.has(Reason.FENCED)) {
+            return "the queue is being deleted";
+        }
+        return serving.has(Reason.PASSIVE) || serving.has(Reason.SWITCHOVER)
+                ? VhostReplicationState.passiveMessage(replica.name().vhost())
+                : "its leader is moving, or has no majority of the cluster";
     }
 
     /** Completes the futures of the restored pages that are now on disk on all in-sync replicas. */

@@ -134,7 +134,7 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
-        return queue.publish(message, publishId, floor, isResent);
+        return driver.accept(message, publishId, floor, isResent);
     }
 
     @Override
