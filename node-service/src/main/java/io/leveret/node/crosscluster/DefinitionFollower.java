@@ -6,12 +6,11 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.definitions.PolicyReplacement;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -149,7 +148,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private void applyAdditions() throws LinkException {
-        if (new FeatureFlags(local.services().store().cluster()).isEnabled(Feature.MQTT)) {
+        if (localImage().isEnabled(Feature.MQTT)) {
             // A queue whose change is refused is replaced below, like any other that differs.
             local.applyDefinitions(desired.sessionExpiryChanges(localImage()));
         }
@@ -185,28 +184,28 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
      * permissions until their feature flags are enabled, because older nodes cannot read them.
      */
     private List<DefinitionChange> additions(Set<UserName> users) {
-        List<DefinitionChange> additions = new ArrayList<>(desired.additions(localImage(), users));
-        FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
-        if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
+        DefinitionsImage image = localImage();
+        List<DefinitionChange> additions = new ArrayList<>(desired.additions(image, users));
+        if (!image.isEnabled(Feature.EXTERNAL_AUTHORS)) {
             additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
         }
-        if (!flags.isEnabled(Feature.DIAGNOSIS_SILENCES)) {
+        if (!image.isEnabled(Feature.DIAGNOSIS_SILENCES)) {
             additions.removeIf(DefinitionChange.PutSilence.class::isInstance);
         }
-        if (!flags.isEnabled(Feature.MQTT)) {
+        if (!image.isEnabled(Feature.MQTT)) {
             additions.removeIf(VhostDefinitions::isCompactedQueue);
         }
-        if (!flags.isEnabled(Feature.QUEUE_PAUSE)) {
+        if (!image.isEnabled(Feature.QUEUE_PAUSE)) {
             additions.removeIf(DefinitionChange.PauseQueue.class::isInstance);
         }
-        additions.removeIf(change -> !policyFeatures(change).stream().allMatch(flags::isEnabled));
+        additions.removeIf(change -> !policyFeatures(change).stream().allMatch(image::isEnabled));
         VhostSettings active = desired.image().vhostSettings(local.name());
         VhostSettings compatible = active.withFederationName(
-                        flags.isEnabled(Feature.STANDBY_VERIFY) ? active.federationName() : null)
-                .withProtection(active.isProtected() && flags.isEnabled(Feature.VHOST_PROTECTION));
+                        image.isEnabled(Feature.STANDBY_VERIFY) ? active.federationName() : null)
+                .withProtection(active.isProtected() && image.isEnabled(Feature.VHOST_PROTECTION));
         if (!compatible.equals(active)
                 && additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
-                && !compatible.equals(localImage().vhostSettings(local.name()))) {
+                && !compatible.equals(image.vhostSettings(local.name()))) {
             additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatible));
         }
         return additions;
@@ -233,12 +232,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private boolean isSupported(DefinitionChange.ReplacePolicies batch) {
-        FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
-        return flags.isEnabled(Feature.POLICY_BATCHES)
+        DefinitionsImage image = localImage();
+        return image.isEnabled(Feature.POLICY_BATCHES)
                 && !batch.isTooLarge()
                 && batch.steps().stream()
                         .flatMap(step -> policyFeatures(step).stream())
-                        .allMatch(flags::isEnabled);
+                        .allMatch(image::isEnabled);
     }
 
     private static List<Feature> policyFeatures(DefinitionChange change) {

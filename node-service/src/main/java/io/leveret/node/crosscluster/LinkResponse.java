@@ -1,12 +1,12 @@
 package io.leveret.node.crosscluster;
 
 import io.leveret.model.LosslessUtf8;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import java.util.HashMap;

@@ -2,11 +2,10 @@ package io.leveret.node.crosscluster;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.WorkerPool;
@@ -69,7 +68,7 @@ public final class LinkServer implements AutoCloseable {
     }
 
     private CompletionStage<LinkResponse> handle(ClusterImage image, VhostName vhost, LinkRequest request) {
-        if (!new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS)) {
+        if (!image.isEnabled(Feature.PASSIVE_CLUSTERS)) {
             return CompletableFuture.failedFuture(new LinkException(
                     "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
@@ -105,8 +104,8 @@ public final class LinkServer implements AutoCloseable {
         LinkResponse.Changes changes = new LinkResponse.Changes(
                 isUnchanged || previous == null ? null : SnapshotPatch.between(previous, current),
                 sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()),
-                new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY),
-                new FeatureFlags(image).isEnabled(Feature.BINARY_ROUTING_KEYS));
+                image.isEnabled(Feature.DELAYED_RETRY),
+                image.isEnabled(Feature.BINARY_ROUTING_KEYS));
         return services.leaders()
                 .dispatch(image, vhost, poll.requests(), poll.acceptsMessages())
                 .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));

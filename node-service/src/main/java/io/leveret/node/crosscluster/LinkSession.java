@@ -3,12 +3,11 @@ package io.leveret.node.crosscluster;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.amqp.client.ClientException;
 import io.leveret.node.bridge.shovel.ShovelPlanner;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import io.leveret.node.cluster.replication.core.copy.VhostReplicator;
@@ -237,10 +236,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
-        copiesRequeues =
-                response.changes().offersRequeues() && new FeatureFlags(image).isEnabled(Feature.DELAYED_RETRY);
-        copiesBinaryKeys =
-                response.changes().offersBinaryKeys() && new FeatureFlags(image).isEnabled(Feature.BINARY_ROUTING_KEYS);
+        copiesRequeues = response.changes().offersRequeues() && image.isEnabled(Feature.DELAYED_RETRY);
+        copiesBinaryKeys = response.changes().offersBinaryKeys() && image.isEnabled(Feature.BINARY_ROUTING_KEYS);
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }

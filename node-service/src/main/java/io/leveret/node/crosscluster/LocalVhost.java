@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
@@ -11,8 +12,6 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
@@ -57,7 +56,7 @@ record LocalVhost(LinkServices services, VhostName name) {
 
     /** Whether all nodes of this cluster can store a {@link ReplicationLineage}. */
     boolean supportsLineage() {
-        return new FeatureFlags(services.store().cluster()).isEnabled(Feature.REPLICATION_HISTORY);
+        return services.store().cluster().isEnabled(Feature.REPLICATION_HISTORY);
     }
 
     ClusterImage awaitCurrentImage() throws LinkException {

@@ -3,12 +3,11 @@ package io.leveret.node.crosscluster;
 import io.leveret.model.view.StandbyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.cluster.metadata.BootstrapDefinitions;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.BlockingThread;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -175,7 +174,7 @@ final class PairMonitor implements VhostTaskManager.Task {
         ClusterImage image = local.services().store().cluster();
         DefinitionsImage definitions = image.definitions();
         if (definitions.role(local.name()) != VhostReplicationState.Role.ACTIVE
-                || !new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY)) {
+                || !image.isEnabled(Feature.STANDBY_VERIFY)) {
             clusterName = null;
             return;
         }

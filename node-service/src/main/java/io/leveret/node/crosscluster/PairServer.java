@@ -1,9 +1,9 @@
 package io.leveret.node.crosscluster;
 
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.runtime.WorkerPool;
 import java.util.concurrent.CompletableFuture;

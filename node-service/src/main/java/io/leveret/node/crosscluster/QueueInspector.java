@@ -3,10 +3,9 @@ package io.leveret.node.crosscluster;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
 import java.util.LinkedHashMap;
@@ -20,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost) {
     /** Whether all nodes of this cluster support checksum and consumer status queries. */
     boolean isEnabled() {
-        return new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY);
+        return image.isEnabled(Feature.STANDBY_VERIFY);
     }
 
     Set<String> queueNames() {

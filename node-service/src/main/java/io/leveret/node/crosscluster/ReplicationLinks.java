@@ -3,10 +3,9 @@ package io.leveret.node.crosscluster;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.StandbyView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.setaside.SetAsideQueue;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
 
     @Override
     Stream<VhostName> eligibleVhosts(ClusterImage image) {
-        if (!new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS)) {
+        if (!image.isEnabled(Feature.PASSIVE_CLUSTERS)) {
             return Stream.empty();
         }
         DefinitionsImage definitions = image.definitions();

@@ -3,6 +3,7 @@ package io.leveret.node.server;
 import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.event.DefinitionEvents;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.clients.ClientListeners.Suspension;
@@ -10,8 +11,6 @@ import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureFlagManager;
 import io.leveret.node.cluster.lease.LeaseService;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
@@ -235,7 +234,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private NettyPeerTransport newTransport(WorkerPool handshakePool) {
         NettyPeerTransport peers = new NettyPeerTransport(settings.peers(identity, handshakePool), loops, randomness);
-        peers.enableChunkingWhen(() -> new FeatureFlags(store.cluster()).isEnabled(Feature.CHUNKED_FRAMES));
+        peers.enableChunkingWhen(() -> store.cluster().isEnabled(Feature.CHUNKED_FRAMES));
         return peers;
     }
 

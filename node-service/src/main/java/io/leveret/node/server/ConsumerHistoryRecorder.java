@@ -3,10 +3,9 @@ package io.leveret.node.server;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.runtime.SerialExecutor;
@@ -49,7 +48,7 @@ final class ConsumerHistoryRecorder implements AutoCloseable {
 
     private void runRound() {
         ClusterImage image = store.cluster();
-        if (isClosed || !store.hasMajority() || !new FeatureFlags(image).isEnabled(Feature.DIAGNOSIS_SILENCES)) {
+        if (isClosed || !store.hasMajority() || !image.isEnabled(Feature.DIAGNOSIS_SILENCES)) {
             scheduleRound();
             return;
         }

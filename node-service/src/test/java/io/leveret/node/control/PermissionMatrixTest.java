@@ -9,7 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.ShutdownSignalException;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.ControlFixture.Reply;

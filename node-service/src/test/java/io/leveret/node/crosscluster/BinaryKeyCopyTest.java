@@ -3,7 +3,7 @@ package io.leveret.node.crosscluster;
 import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

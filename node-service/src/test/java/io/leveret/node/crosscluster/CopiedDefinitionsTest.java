@@ -9,7 +9,7 @@ import com.rabbitmq.client.DefaultConsumer;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.server.ControlFixture;

@@ -3,8 +3,7 @@ package io.leveret.node.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.Feature;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,7 @@ class BusyEventLoopsTest extends WholeNodesTest {
         }
         for (Node node : nodes) {
             node.awaitMembers("a@host", "b@host", "c@host");
-            await().until(() -> new FeatureFlags(node.store().cluster()).isEnabled(Feature.LEASE_OVER_RAFT));
+            await().until(() -> node.store().cluster().isEnabled(Feature.LEASE_OVER_RAFT));
         }
         // With fewer than three voters, the nodes granted their own leases.
         awaitRenewals();

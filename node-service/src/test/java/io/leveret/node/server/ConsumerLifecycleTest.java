@@ -8,7 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.nio.file.Path;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.leveret.node.bridge.plan.Declarations;
 import io.leveret.node.bridge.plan.SourceSettings;
 import io.leveret.node.bridge.plan.SourceSpec;
 import io.leveret.node.bridge.plan.TargetSettings;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

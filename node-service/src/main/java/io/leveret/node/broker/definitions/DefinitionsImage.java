@@ -189,6 +189,11 @@ public final class DefinitionsImage {
         return internal;
     }
 
+    /** Whether the feature may be used, because all members support it. */
+    public boolean isEnabled(Feature feature) {
+        return internal.isEnabled(feature);
+    }
+
     public VhostSettings vhostSettings(VhostName vhost) {
         return internal.vhostSettings().getOrDefault(vhost, VhostSettings.DEFAULT);
     }

@@ -35,8 +35,6 @@ import org.pcollections.TreePSet;
  * and leaves no references to deleted objects. The caller checks whether an edit is allowed. Not thread-safe.
  */
 final class ImageEdit {
-    private static final String ATOMIC_DELETION_FLAG = "atomic_deletion";
-
     TreePMap<VhostName, VhostDefinition> vhosts = TreePMap.empty();
     TreePMap<UserName, UserDefinition> users = TreePMap.empty();
     TreePMap<UserName, Map<String, Object>> userLimits = TreePMap.empty();
@@ -226,7 +224,7 @@ final class ImageEdit {
         dropSilences(name.vhost(), true, name.value());
         bindingsFrom(name).forEach(this::dropBinding);
         bindingsTo(Target.of(name)).forEach(this::dropBinding);
-        if (DelayQueue.isNeededBy(exchange) && !internal.featureFlags().contains(ATOMIC_DELETION_FLAG)) {
+        if (DelayQueue.isNeededBy(exchange) && !internal.isEnabled(Feature.ATOMIC_DELETION)) {
             dropQueue(DelayQueue.nameFor(name));
         }
     }

@@ -32,6 +32,10 @@ public record InternalState(
             List<String> features,
             @Nullable String zone) {}
 
+    boolean isEnabled(Feature feature) {
+        return featureFlags.contains(feature.flag());
+    }
+
     InternalState withFlag(String flag, boolean isEnabled) {
         return new InternalState(
                 isEnabled ? featureFlags.plus(flag) : featureFlags.minus(flag),

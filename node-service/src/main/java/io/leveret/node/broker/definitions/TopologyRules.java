@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class TopologyRules {
     private static final ParameterKey VHOST_LIMITS = new ParameterKey("vhost-limits", "limits");
 
-    private static final String INTERNAL_QUEUES_FLAG = "internal_queues";
-
     private TopologyRules() {}
 
     static Outcome declareExchange(ImageEdit edit, ExchangeDefinition exchange) {
@@ -120,7 +118,7 @@ final class TopologyRules {
     private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
         VhostName vhost = queue.name().vhost();
         int ordinaryCount = inVhost(edit.queues, vhost).size();
-        return edit.internal.featureFlags().contains(INTERNAL_QUEUES_FLAG)
+        return edit.internal.isEnabled(Feature.INTERNAL_QUEUES)
                 ? !queue.kind().isInternal() && ordinaryCount >= limit
                 : ordinaryCount + inVhost(edit.internalQueues, vhost).size() >= limit;
     }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param dueAtMillis the wall-clock time of the next retry, or {@link #NOT_DELAYED}
  * @param death why the message is never delivered again and only waits to be dead-lettered, or null
  */
-public record RequeueState(long count, long dueAtMillis, @Nullable Death death) {
+public record RequeueState(
+        long count, long dueAtMillis, @Nullable Death death) {
     public static final long NOT_DELAYED = 0;
 
     /** The state of a message that was never requeued. */

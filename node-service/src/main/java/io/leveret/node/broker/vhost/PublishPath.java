@@ -8,6 +8,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -26,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * transaction does. Only one thread may admit messages, and no method blocks.
  */
 public final class PublishPath {
-    private static final String BINARY_KEYS_FLAG = "binary_routing_keys";
-
     private final PublishSource source;
     private final VhostName vhost;
     private final Router router;
@@ -169,9 +168,9 @@ public final class PublishPath {
         // A dead letter was accepted earlier, and must not be dropped because this node's flags are out of date.
         if (LosslessUtf8.isBinary(message.routingKey())
                 && source != PublishSource.DEAD_LETTER
-                && !image.internal().featureFlags().contains(BINARY_KEYS_FLAG)) {
-            throwIfInvalid("a routing key that is not UTF-8 needs the feature flag " + BINARY_KEYS_FLAG
-                    + ". Upgrade all nodes");
+                && !image.isEnabled(Feature.BINARY_ROUTING_KEYS)) {
+            throwIfInvalid("a routing key that is not UTF-8 needs the feature flag "
+                    + Feature.BINARY_ROUTING_KEYS.flag() + ". Upgrade all nodes");
         }
     }
 

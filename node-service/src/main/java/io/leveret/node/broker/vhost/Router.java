@@ -6,6 +6,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.exchange.MessageRouter;
 import io.leveret.node.broker.exchange.RoutingInput;
 import io.leveret.node.broker.message.CcHeaders;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * cached, because a redeclared queue gets a new handle.
  */
 final class Router {
-    private static final String BCC_FEATURE_FLAG = "bcc_keys";
-
     private final VhostName vhost;
     private final VhostServices services;
     private final RouteCache routeCache;
@@ -125,9 +124,8 @@ final class Router {
                                 .toList()
                 : routeCache.route(entry, new RoutingInput(keys, headers, props), image);
         // Strip BCC while older nodes might expose it to consumers. Delay queues have none, so they can keep it.
-        boolean keepBcc =
-                services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
-                        || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);
+        boolean keepBcc = services.definitions().image().isEnabled(Feature.BCC_KEYS)
+                || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);
         return new RoutedMessage(
                 keepBcc ? message : CcHeaders.withoutBcc(message),
                 handlesOf(queues),

@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.features;
 
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.raft.MetadataDirectory;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;

@@ -2,10 +2,9 @@ package io.leveret.node.cluster.lease;
 
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.LogPosition;
 import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
 import io.leveret.node.cluster.peer.PeerRequests;
@@ -93,7 +92,7 @@ public final class LeaseService implements MetadataPropagation {
     }
 
     private boolean isEnabled() {
-        return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
+        return store.cluster().isEnabled(Feature.ROUTING_LEASE);
     }
 
     /** Permanently releases this node's routing lease, and notifies the other nodes. */
@@ -200,7 +199,7 @@ public final class LeaseService implements MetadataPropagation {
 
         @Override
         public CompletionStage<PeerResponse> sendOverRaft(NodeName voter, ByteBuffer request) {
-            if (!new FeatureFlags(store.cluster()).isEnabled(Feature.LEASE_OVER_RAFT)) {
+            if (!store.cluster().isEnabled(Feature.LEASE_OVER_RAFT)) {
                 return CompletableFuture.completedFuture(new PeerResponse.NotSent());
             }
             return store.sendLeaseRenewal(voter, request)

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.PassiveGuard;
@@ -51,7 +52,7 @@ public final class ChangeProposer {
     /** Proposes declarations as one command. Refused until all nodes support that. */
     public CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
         ClusterImage image = store.cluster();
-        if (!new FeatureFlags(image).isEnabled(Feature.DECLARATION_BATCHES)) {
+        if (!image.isEnabled(Feature.DECLARATION_BATCHES)) {
             return refused("feature flag " + Feature.DECLARATION_BATCHES.flag() + " is not enabled");
         }
         List<ClusterCommand> steps = new ArrayList<>();
@@ -76,7 +77,7 @@ public final class ChangeProposer {
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {
-        if (!new FeatureFlags(store.cluster()).isEnabled(Feature.ATOMIC_DELETION)) {
+        if (!store.cluster().isEnabled(Feature.ATOMIC_DELETION)) {
             if (change instanceof DefinitionChange.DeleteQueueIfOwner delete) {
                 return deleteByIncarnation(delete, author);
             } else if (change instanceof DefinitionChange.DeleteParameterIfEqual delete) {

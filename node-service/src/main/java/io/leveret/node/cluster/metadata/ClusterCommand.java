@@ -4,6 +4,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

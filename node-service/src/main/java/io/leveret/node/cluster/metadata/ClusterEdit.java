@@ -110,10 +110,6 @@ public final class ClusterEdit {
         return ((long) generation << GENERATION_SHIFT) + index;
     }
 
-    boolean isEnabled(Feature feature) {
-        return definitions.internal().featureFlags().contains(feature.flag());
-    }
-
     boolean isLive(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isLive();

@@ -6,6 +6,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
@@ -88,6 +89,10 @@ public final class ClusterImage {
 
     public DefinitionsImage definitions() {
         return definitions;
+    }
+
+    public boolean isEnabled(Feature feature) {
+        return definitions.isEnabled(feature);
     }
 
     /** Returns all nodes that have ever started and are still members, by name. */

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.Evict;
@@ -49,7 +50,7 @@ public final class EvictionRules {
     }
 
     private static boolean isZoneAware(ClusterImage image) {
-        return new FeatureFlags(image).isEnabled(Feature.ZONE_AWARE_EVICTION);
+        return image.isEnabled(Feature.ZONE_AWARE_EVICTION);
     }
 
     private static boolean dependsOnZoneAwareness(

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.InternalState;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,6 @@ public record FeatureFlags(ClusterImage image) {
         return new DefinitionChange.SetFeatureFlag(flag, true);
     }
 
-    public boolean isEnabled(Feature feature) {
-        return state().featureFlags().contains(feature.flag());
-    }
-
     /** Returns the enabled flags in sorted order, including any that this release does not support. */
     public List<String> enabledFlags() {
         return List.copyOf(state().featureFlags());
@@ -44,7 +41,7 @@ public record FeatureFlags(ClusterImage image) {
 
     /** Whether a member is known to run a release that lacks the feature. False while a new cluster is forming. */
     public boolean isUnsupported(Feature feature) {
-        return !isEnabled(feature) && nodesLacking(feature).stream().anyMatch(node -> version(node) != null);
+        return !image.isEnabled(feature) && nodesLacking(feature).stream().anyMatch(node -> version(node) != null);
     }
 
     /** Returns the version that the node last ran, or null if it has not announced one. */
@@ -58,13 +55,16 @@ public record FeatureFlags(ClusterImage image) {
         if (localNode == null || localNode.boot() != boot) {
             return List.of();
         }
-        if (!isAnnounced(self, zone)) {
+        String storedZone = image.isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
+        if (releaseOf(self)
+                .filter(release -> Objects.equals(release.zone(), storedZone))
+                .isEmpty()) {
             return List.of(new DefinitionChange.SetRelease(
-                    self.value(), new InternalState.Release(version, boot, Feature.flags(), zoneIfSupported(zone))));
+                    self.value(), new InternalState.Release(version, boot, Feature.flags(), storedZone)));
         }
         List<DefinitionChange> changes = new ArrayList<>();
         for (Feature feature : Feature.values()) {
-            if (!isEnabled(feature) && nodesLacking(feature).isEmpty()) {
+            if (!image.isEnabled(feature) && nodesLacking(feature).isEmpty()) {
                 changes.add(changeToEnable(feature.flag()));
             }
         }
@@ -74,17 +74,6 @@ public record FeatureFlags(ClusterImage image) {
             }
         }
         return changes;
-    }
-
-    /** Whether the node has announced its release since it last started, including its zone if zones are enabled. */
-    public boolean isAnnounced(NodeName node, @Nullable String zone) {
-        return releaseOf(node)
-                .filter(release -> Objects.equals(release.zone(), zoneIfSupported(zone)))
-                .isPresent();
-    }
-
-    private @Nullable String zoneIfSupported(@Nullable String zone) {
-        return isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
     }
 
     private Optional<InternalState.Release> releaseOf(NodeName name) {

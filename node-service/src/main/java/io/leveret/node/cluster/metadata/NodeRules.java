@@ -4,6 +4,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.QueueOwner;
@@ -149,7 +150,7 @@ final class NodeRules {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
         // Release 0.3.0 always forces an election here, and all nodes must apply the command in the same way.
-        boolean mayWait = edit.isEnabled(Feature.DISK_RECOVERY);
+        boolean mayWait = edit.definitions.isEnabled(Feature.DISK_RECOVERY);
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
@@ -291,7 +292,7 @@ final class NodeRules {
 
     private static void deleteLost(ClusterEdit edit, List<QueueName> queues) {
         List<ExchangeName> exchanges = new ArrayList<>();
-        if (!edit.isEnabled(Feature.TRANSIENT_EXCHANGES)) {
+        if (!edit.definitions.isEnabled(Feature.TRANSIENT_EXCHANGES)) {
             edit.transientExchanges.forEach((name, declaredAt) -> {
                 if (!hasLiveProcessOlderThan(edit, declaredAt)) {
                     exchanges.add(name);

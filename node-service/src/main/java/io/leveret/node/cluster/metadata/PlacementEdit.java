@@ -3,6 +3,7 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +44,7 @@ final class PlacementEdit {
         this.cluster = cluster;
         this.original = original;
         this.isDurable = cluster.isDurable(original.queue());
-        this.retainsHolders = isDurable && cluster.isEnabled(Feature.HOLDER_RELEASE);
+        this.retainsHolders = isDurable && cluster.definitions.isEnabled(Feature.HOLDER_RELEASE);
         this.version = cluster.nextAbove(original.version());
         this.epoch = original.epoch();
         this.leader = original.leader();

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;

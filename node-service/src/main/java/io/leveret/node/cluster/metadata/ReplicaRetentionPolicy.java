@@ -2,6 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     public Map<Long, Verdict> verdictsAtStartup(List<StoredReplica> stored, boolean isReturning) {
         ClusterNode recorded = image.node(self);
         boolean isRecordedStore = recorded != null && recorded.storeId().equals(storeId);
-        boolean mayMerge = isReturning && new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
+        boolean mayMerge = isReturning && image.isEnabled(Feature.DISK_RECOVERY);
         Map<Long, QueuePlacement> assigned = isRecordedStore ? assignedQueues() : Map.of();
 
         Map<Long, Verdict> verdicts = new HashMap<>();

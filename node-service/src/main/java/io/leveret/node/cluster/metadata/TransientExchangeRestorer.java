@@ -4,6 +4,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;

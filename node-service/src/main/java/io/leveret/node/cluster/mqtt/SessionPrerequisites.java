@@ -2,13 +2,12 @@ package io.leveret.node.cluster.mqtt;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.MqttQueues;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ConnectionEpochs;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +29,7 @@ final class SessionPrerequisites {
 
     /** Completes with the epoch. A {@link BrokerException} is final, and any other failure can be retried. */
     CompletionStage<String> ensure(VhostName vhost) {
-        if (!new FeatureFlags(store.cluster()).isEnabled(Feature.MQTT)) {
+        if (!store.cluster().isEnabled(Feature.MQTT)) {
             return CompletableFuture.failedFuture(refusal("MQTT needs the feature flag mqtt. Upgrade all nodes"));
         } else if (store.image().role(vhost) == VhostReplicationState.Role.PASSIVE) {
             return CompletableFuture.failedFuture(refusal(VhostReplicationState.passiveMessage(vhost)));

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -14,8 +15,6 @@ import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.SerialExecutor;
@@ -184,7 +183,7 @@ final class ClusterQueue implements QueueHandle {
 
     @Override
     public @Nullable CompletionStage<DeletionRequest.Result> deleteIf(DeletionRequest request) {
-        return new FeatureFlags(context.store.cluster()).isEnabled(Feature.ATOMIC_DELETION)
+        return context.store.cluster().isEnabled(Feature.ATOMIC_DELETION)
                 ? queries.send(route, new LeaderQuery.Delete(request), deadlineNanos)
                 : null;
     }

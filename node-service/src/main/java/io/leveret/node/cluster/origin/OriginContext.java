@@ -1,9 +1,8 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplicas;
@@ -50,12 +49,12 @@ final class OriginContext {
     }
 
     boolean isLingerEnabled() {
-        return new FeatureFlags(store.cluster()).isEnabled(Feature.PUBLISH_LINGER);
+        return store.cluster().isEnabled(Feature.PUBLISH_LINGER);
     }
 
     /** Clears the message's retry flag while a member may be unable to decode it. */
     Message toCompatible(Message message) {
-        return message.isPossibleRetry() && !new FeatureFlags(store.cluster()).isEnabled(Feature.TRANSACTIONAL_RETRY)
+        return message.isPossibleRetry() && !store.cluster().isEnabled(Feature.TRANSACTIONAL_RETRY)
                 ? message.withPossibleRetry(false)
                 : message;
     }

@@ -1,11 +1,10 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.runtime.Cancellable;
@@ -83,7 +82,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
 
     @Override
     public boolean supportsAbort(LeaderSession session) {
-        return !session.isRemote() || new FeatureFlags(context.store.cluster()).isEnabled(Feature.CONSUMER_CLAIMS);
+        return !session.isRemote() || context.store.cluster().isEnabled(Feature.CONSUMER_CLAIMS);
     }
 
     void onQueueDeleted() {
@@ -189,7 +188,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         usage.removeConsumer(isInterrupted);
         if (isInterrupted
                 && session != null
-                && (!session.isRemote() || new FeatureFlags(context.store.cluster()).isEnabled(Feature.QUEUE_USAGE))) {
+                && (!session.isRemote() || context.store.cluster().isEnabled(Feature.QUEUE_USAGE))) {
             session.reportInterruption();
         }
     }

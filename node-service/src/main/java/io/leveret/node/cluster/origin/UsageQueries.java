@@ -1,11 +1,10 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerRequests;
@@ -125,7 +124,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
             round.add(pending.remove());
         }
         ClusterImage image = store.cluster();
-        boolean isSupported = new FeatureFlags(image).isEnabled(Feature.QUEUE_USAGE);
+        boolean isSupported = image.isEnabled(Feature.QUEUE_USAGE);
         long[] idleNanos = new long[round.size()];
         Arrays.fill(idleNanos, Long.MAX_VALUE);
         CompletableFuture<?>[] responses = liveDataPeers(image).stream()

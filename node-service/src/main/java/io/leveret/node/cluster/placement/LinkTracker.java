@@ -1,9 +1,8 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ public final class LinkTracker {
 
     /** Returns the nodes to ask. Includes those recorded as down, which may be cut off from the Raft leader only. */
     public List<NodeName> peers(ClusterImage image) {
-        return new FeatureFlags(image).isEnabled(Feature.LINK_REPORTS)
+        return image.isEnabled(Feature.LINK_REPORTS)
                 ? image.nodes().keySet().stream()
                         .filter(node -> !node.equals(self))
                         .toList()

@@ -5,11 +5,10 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.runtime.FaultIsolation;
@@ -70,7 +69,7 @@ public final class RebalancePlanner {
         List<String> notes = new ArrayList<>();
         if (!loads.reachability().partitioned().isEmpty()) {
             notes.add("While a link is broken, no replicas move, and no leaders move to either of its ends.");
-        } else if (includeReplicas && new FeatureFlags(image).isEnabled(Feature.REPLICA_PLACEMENT)) {
+        } else if (includeReplicas && image.isEnabled(Feature.REPLICA_PLACEMENT)) {
             ReplicaBalancer balancer = new ReplicaBalancer(loads, queues, policies, weights);
             replicaMoves = balancer.moves();
             queues = balancer.resultingPlacements();

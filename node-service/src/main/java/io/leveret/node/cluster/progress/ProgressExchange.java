@@ -3,13 +3,12 @@ package io.leveret.node.cluster.progress;
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.server.ConditionLog;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.AppliedEntry;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
@@ -217,7 +216,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         Set<NodeName> peers = new HashSet<>(store.voters());
         peers.addAll(image.addresses().keySet());
         peers.remove(store.localNode());
-        boolean isEnabled = wasEnabledAtStart || new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
+        boolean isEnabled = wasEnabledAtStart || image.isEnabled(Feature.DISK_RECOVERY);
         if (!isEnabled || peers.isEmpty()) {
             // A node without a Raft log has no list of voters yet, so its result stays open.
             finishRound(

@@ -3,11 +3,10 @@ package io.leveret.node.cluster.raft;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterEdit;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.raft.MemberFiles.RenameRequest;
 import java.io.IOException;
@@ -67,7 +66,7 @@ public final class NodeRenamer {
         if (image.node(oldName) == null || settings.readState().forcedBootRemovals() != null) {
             throw new IOException("this node has not finished starting. Run start_app first");
         }
-        if (!new FeatureFlags(image).isEnabled(Feature.NODE_RENAMING)) {
+        if (!image.isEnabled(Feature.NODE_RENAMING)) {
             throw new IOException(
                     "the feature flag " + Feature.NODE_RENAMING.flag() + " is disabled. Upgrade all nodes first");
         }

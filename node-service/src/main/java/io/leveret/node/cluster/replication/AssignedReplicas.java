@@ -5,11 +5,11 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
@@ -200,11 +200,7 @@ final class AssignedReplicas {
     }
 
     private QueuePolicy policy(QueueDefinition definition, ClusterImage image) {
-        return QueuePolicy.of(
-                        definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
-                .limitedTo(new FeatureFlags(image))
-                .with(
-                        image.definitions().role(definition.name().vhost()),
-                        image.definitions().pause(definition.name()) != null);
+        EffectivePolicy policy = policies.forQueue(image.definitions(), definition);
+        return QueuePolicy.of(definition, policy, image.definitions(), context.settings, dataNodeCount);
     }
 }

@@ -1,10 +1,9 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.Majority;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
@@ -25,7 +24,7 @@ final class ReplicaSetFactory {
         Map<Integer, Long> bootsByNode = new HashMap<>();
         image.nodes().values().forEach(node -> bootsByNode.put(node.number(), node.boot()));
         this.boots = Map.copyOf(bootsByNode);
-        this.isReleaseEnabled = new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE);
+        this.isReleaseEnabled = image.isEnabled(Feature.HOLDER_RELEASE);
         this.isMajorityLive =
                 image.nodes().values().stream().filter(ClusterNode::isLive).count()
                         >= Majority.of(image.nodes().size());

@@ -2,10 +2,9 @@ package io.leveret.node.cluster.safety;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -70,8 +69,7 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
      */
     private static boolean mayBeOnlyCopy(
             ClusterImage image, QueuePlacement placement, Replica replica, boolean isCurrent) {
-        boolean needsInSyncCopy =
-                new FeatureFlags(image).isEnabled(Feature.HOLDER_RELEASE) && (replica.isInSync() || !isCurrent);
+        boolean needsInSyncCopy = image.isEnabled(Feature.HOLDER_RELEASE) && (replica.isInSync() || !isCurrent);
         return (isCurrent ? replica.mayHaveMissingMessages() : replica.isAbandoned())
                 || placement.replicas().stream()
                         .filter(other -> !other.equals(replica))

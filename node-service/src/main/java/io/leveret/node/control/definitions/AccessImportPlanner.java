@@ -11,8 +11,8 @@ import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.TopicPattern;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostSettings;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.access.PermissionResource;
@@ -185,8 +185,7 @@ final class AccessImportPlanner {
             if (!field.isMissingNode() && !field.isNull()) {
                 entry.addNote("protected_from_deletion has no effect, because it is neither true nor false");
             }
-        } else if (field.booleanValue()
-                && !plan.image().internal().featureFlags().contains(flag)) {
+        } else if (field.booleanValue() && !plan.image().isEnabled(Feature.VHOST_PROTECTION)) {
             entry.addNote("it is not protected from deletion, because the feature flag " + flag
                     + " is disabled. Import the file again when all nodes run this release");
         } else if (field.booleanValue() != settings.isProtected()) {

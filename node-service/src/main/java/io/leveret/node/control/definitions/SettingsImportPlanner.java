@@ -10,8 +10,8 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.ReservedNames;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
@@ -129,7 +129,7 @@ final class SettingsImportPlanner {
     }
 
     private void requireFeature(Feature feature, String subject) {
-        if (!flags.isEnabled(feature)) {
+        if (!plan.image().isEnabled(feature)) {
             throw new IllegalArgumentException(
                     subject + " needs the feature flag " + feature.flag() + ". Upgrade all nodes first");
         }

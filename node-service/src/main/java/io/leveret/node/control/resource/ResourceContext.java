@@ -7,11 +7,11 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
@@ -179,7 +179,7 @@ public final class ResourceContext {
 
     /** Enables the feature flag if necessary, or rejects the request if a member is too old to support it. */
     public void requireFeature(Feature feature) {
-        if (new FeatureFlags(store().cluster()).isEnabled(feature)) {
+        if (store().cluster().isEnabled(feature)) {
             return;
         }
         List<NodeName> outdated = new FeatureFlags(cluster().image()).nodesLacking(feature);

@@ -1,9 +1,8 @@
 package io.leveret.node.server.cleanup;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.safety.AtRiskQueue;
@@ -70,7 +69,7 @@ final class CleanupPolicy {
                     "cluster_formation.node_cleanup.only_log_warning is not false" + unlisted + " until you run "
                             + command);
         }
-        if (!new FeatureFlags(image).isEnabled(Feature.NODE_CLEANUP)) {
+        if (!image.isEnabled(Feature.NODE_CLEANUP)) {
             return new KeepReason(
                     Kind.FLAG_DISABLED,
                     "the feature flag " + Feature.NODE_CLEANUP.flag() + " needs all members to be upgraded" + unlisted

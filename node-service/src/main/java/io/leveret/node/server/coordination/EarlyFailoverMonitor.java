@@ -1,12 +1,11 @@
 package io.leveret.node.server.coordination;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeOver;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EvictionRules;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.placement.UnresponsiveNodeDetector;
@@ -56,7 +55,7 @@ public final class EarlyFailoverMonitor {
     private void check() {
         executor.schedule(this::check, detector.checkInterval().toNanos());
         ClusterImage image = store.cluster();
-        boolean mayAct = store.isRaftLeader() && new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER);
+        boolean mayAct = store.isRaftLeader() && image.isEnabled(Feature.EARLY_FAILOVER);
         Set<NodeName> voters = mayAct ? store.voters() : Set.of();
         List<NodeName> unresponsive = voters.stream()
                 .filter(node ->

@@ -1,11 +1,10 @@
 package io.leveret.node.server.lifecycle;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -98,7 +97,7 @@ public final class ClusterRestartDetector {
     }
 
     private void deleteExchanges(ClusterImage image, Map<NodeName, Long> exitedBoots) {
-        if (!new FeatureFlags(image).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
+        if (!image.isEnabled(Feature.TRANSIENT_EXCHANGES)) {
             // Without the feature flag, the exchanges are deleted when the nodes come up, as in earlier releases.
             result.complete(true);
             return;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.safety.AtRiskQueue;
 import java.util.ArrayDeque;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.metadata.ClusterCommand.Evict;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeOver;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +54,7 @@ class FeatureFlagsTest {
                 .isEmpty();
 
         startNew(A, 3);
-        assertThat(flags.isEnabled(FEATURE)).isTrue();
+        assertThat(flags.image().isEnabled(FEATURE)).isTrue();
     }
 
     @Test
@@ -78,7 +79,7 @@ class FeatureFlagsTest {
 
         apply(new ClusterCommand.ForgetNode(B));
         work(A, 1);
-        assertThat(flags.isEnabled(FEATURE)).isTrue();
+        assertThat(flags.image().isEnabled(FEATURE)).isTrue();
     }
 
     @Test

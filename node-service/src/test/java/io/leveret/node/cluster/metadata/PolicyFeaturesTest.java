@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
+import io.leveret.node.broker.definitions.Feature;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -9,6 +9,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeRole;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;

@@ -5,6 +5,7 @@ import static io.leveret.node.cluster.metadata.Scenario.q;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeRole;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy.StoredReplica;
 import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy.Verdict;
 import java.util.List;

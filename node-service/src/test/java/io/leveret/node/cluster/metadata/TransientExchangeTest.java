@@ -11,6 +11,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.runtime.EventLoops;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.view.QueueOutcomes;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.peer.LinkProbe;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.TrafficClass;

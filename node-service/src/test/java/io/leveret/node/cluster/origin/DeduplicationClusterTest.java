@@ -3,9 +3,9 @@ package io.leveret.node.cluster.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.cluster.metadata.Feature;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.Feature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

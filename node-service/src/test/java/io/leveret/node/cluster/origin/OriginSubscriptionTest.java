@@ -3,12 +3,12 @@ package io.leveret.node.cluster.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.io.IOException;
 import java.nio.file.Path;

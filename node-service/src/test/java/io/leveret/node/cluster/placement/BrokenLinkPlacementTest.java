@@ -4,8 +4,8 @@ import static io.leveret.node.cluster.placement.Scene.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.QueuePlacement;

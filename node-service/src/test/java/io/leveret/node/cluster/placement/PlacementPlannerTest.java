@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.HashMap;
 import java.util.HashSet;

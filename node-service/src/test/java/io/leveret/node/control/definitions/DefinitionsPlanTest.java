@@ -11,7 +11,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsPlan.PlannedChange;
 import io.leveret.model.view.ImportReport;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.server.ControlFixture;

@@ -11,7 +11,7 @@ import com.rabbitmq.client.GetResponse;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.node.server.ControlFixture.Reply;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardSummary;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;

@@ -16,7 +16,7 @@ import io.leveret.model.view.DiscardSummary;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.model.view.QueueOutcomes;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.server.ControlFixture;

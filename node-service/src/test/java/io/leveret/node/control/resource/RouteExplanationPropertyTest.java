@@ -13,7 +13,7 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.RouteRequest;
 import io.leveret.model.view.RouteExplanation;
 import io.leveret.model.view.RouteStep;
-import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.server.ControlFixture;
 import io.leveret.testing.SourceHash;

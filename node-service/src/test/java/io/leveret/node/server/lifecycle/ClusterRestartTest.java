@@ -7,8 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.ExchangeName;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.server.NodeProcess;
 import io.leveret.node.server.WholeNodesTest;
 import java.util.List;
@@ -28,7 +27,7 @@ class ClusterRestartTest extends WholeNodesTest {
             each.configureAgain();
         }
         atOnce(NodeProcess::startBroker, a, b, c);
-        await().until(() -> new FeatureFlags(a.store().cluster()).isEnabled(Feature.TRANSIENT_EXCHANGES));
+        await().until(() -> a.store().cluster().isEnabled(Feature.TRANSIENT_EXCHANGES));
         subscribe(a);
 
         for (Node each : List.of(a, b)) {
@@ -59,7 +58,7 @@ class ClusterRestartTest extends WholeNodesTest {
     void aSingleNodeForgetsItAtARestart() throws Exception {
         Node a = new Node("a", Map.of());
         a.process.startBroker();
-        await().until(() -> new FeatureFlags(a.store().cluster()).isEnabled(Feature.TRANSIENT_EXCHANGES));
+        await().until(() -> a.store().cluster().isEnabled(Feature.TRANSIENT_EXCHANGES));
         subscribe(a);
 
         a.process.stopBroker();

@@ -7,8 +7,8 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayDeque;
@@ -135,8 +135,8 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     private void resume(long epoch, long index, RequeueState stored) {
         // Queues without a dead-letter exchange have exhausted messages too, which RetryScheduler removes.
-        boolean isPending = stored.isDeadLetter()
-                && (settings.hasDeadLetterExchange() || stored.death() != Death.EXHAUSTED);
+        boolean isPending =
+                stored.isDeadLetter() && (settings.hasDeadLetterExchange() || stored.death() != Death.EXHAUSTED);
         if (isPending && readySet.take(epoch, index)) {
             enqueue(epoch, index);
         }

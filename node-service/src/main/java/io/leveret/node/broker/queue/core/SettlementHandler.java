@@ -2,8 +2,8 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;

@@ -1,10 +1,9 @@
 package io.leveret.node.cluster.replication.context;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.EvictionRules;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.MirrorNodes;
@@ -29,7 +28,7 @@ record MirrorLinks(
     @Override
     public @Nullable LinkSample probe(int node) {
         PeerLink link = links.apply(node);
-        if (link == null || !new FeatureFlags(store.cluster()).isEnabled(Feature.EARLY_FAILOVER)) {
+        if (link == null || !store.cluster().isEnabled(Feature.EARLY_FAILOVER)) {
             return null;
         }
         long probeCount = link.probe();

@@ -4,13 +4,13 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import org.jspecify.annotations.Nullable;
@@ -29,31 +29,6 @@ public record QueuePolicy(
         boolean recordsAge,
         boolean replicatesDeadLetters,
         boolean isPaused) {
-    /** Returns a copy for the vhost's role in cross-cluster replication, and for an operator's pause. */
-    public QueuePolicy with(VhostReplicationState.Role role, boolean isPaused) {
-        return new QueuePolicy(
-                queue, replication, isLazy, modeOf(role), duplicates, recordsAge, replicatesDeadLetters, isPaused);
-    }
-
-    /** Returns a copy without the settings whose feature flags are disabled. */
-    public QueuePolicy limitedTo(FeatureFlags flags) {
-        // Due times are replicated along with the claims. Until then, only the leader knows them.
-        boolean mayClaim = flags.isEnabled(Feature.CONSUMER_CLAIMS)
-                && (queue.retry() == null || flags.isEnabled(Feature.DELAYED_RETRY));
-        DuplicateSettings supported = new DuplicateSettings(
-                mayClaim ? duplicates.claims() : DuplicateSettings.Claims.NEVER,
-                flags.isEnabled(Feature.MESSAGE_DEDUPLICATION) ? duplicates.deduplication() : null);
-        return new QueuePolicy(
-                queue,
-                replication,
-                isLazy,
-                mode,
-                supported,
-                flags.isEnabled(Feature.MESSAGE_AGE),
-                flags.isEnabled(Feature.PENDING_DEAD_LETTERS),
-                isPaused);
-    }
-
     public static QueueMode modeOf(VhostReplicationState.Role role) {
         return switch (role) {
             case ACTIVE -> QueueMode.SERVING;
@@ -62,20 +37,36 @@ public record QueuePolicy(
         };
     }
 
-    /** @param dataNodes the number of data nodes, whether running or not */
+    /**
+     * Returns the settings without those whose features are disabled.
+     *
+     * @param dataNodes the number of data nodes, whether running or not
+     */
     public static QueuePolicy of(
-            QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int dataNodes) {
+            QueueDefinition definition,
+            EffectivePolicy policy,
+            DefinitionsImage image,
+            ReplicationSettings settings,
+            int dataNodes) {
+        QueueSettings queue = QueueSettings.of(definition, policy.definition());
+        // Due times are replicated along with the claims. Until then, only the leader knows them.
+        boolean mayClaim = image.isEnabled(Feature.CONSUMER_CLAIMS)
+                && (queue.retry() == null || image.isEnabled(Feature.DELAYED_RETRY));
         return new QueuePolicy(
-                QueueSettings.of(definition, policy.definition()),
+                queue,
                 leaderSettings(definition, policy.mirroring(), settings, dataNodes),
                 isLazy(definition, policy),
-                QueueMode.SERVING,
+                modeOf(image.role(definition.name().vhost())),
                 new DuplicateSettings(
-                        DuplicateSettings.Claims.of(definition, policy.definition()),
-                        Deduplication.of(definition.arguments(), policy.definition())),
-                true,
-                true,
-                false);
+                        mayClaim
+                                ? DuplicateSettings.Claims.of(definition, policy.definition())
+                                : DuplicateSettings.Claims.NEVER,
+                        image.isEnabled(Feature.MESSAGE_DEDUPLICATION)
+                                ? Deduplication.of(definition.arguments(), policy.definition())
+                                : null),
+                image.isEnabled(Feature.MESSAGE_AGE),
+                image.isEnabled(Feature.PENDING_DEAD_LETTERS),
+                image.pause(definition.name()) != null);
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {

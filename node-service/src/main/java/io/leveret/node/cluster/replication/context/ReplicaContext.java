@@ -1,14 +1,13 @@
 package io.leveret.node.cluster.replication.context;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.discard.DiscardSamples;
 import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
@@ -111,7 +110,7 @@ public final class ReplicaContext {
 
     /** Returns whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
     public boolean mayShareBody(Message message) {
-        return message.isShared() && new FeatureFlags(store.cluster()).isEnabled(Feature.SHARED_BODIES);
+        return message.isShared() && store.cluster().isEnabled(Feature.SHARED_BODIES);
     }
 
     public boolean isMajorityLost() {

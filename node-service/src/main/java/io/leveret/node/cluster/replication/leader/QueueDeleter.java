@@ -5,6 +5,7 @@ import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeletionRequest;
@@ -17,8 +18,6 @@ import io.leveret.node.broker.queue.core.ServingState;
 import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.broker.queue.core.ServingState.Reason;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.context.DeletionLog;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
@@ -104,7 +103,7 @@ public final class QueueDeleter implements AutoDelete.Host {
         ClusterImage image = context.store.cluster();
         boolean isOrphan = DelayQueue.isOrphan(replica.name(), image.definitions())
                 && image.definitions().role(replica.name().vhost()) == VhostReplicationState.Role.ACTIVE
-                && new FeatureFlags(image).isEnabled(Feature.ATOMIC_DELETION);
+                && image.isEnabled(Feature.ATOMIC_DELETION);
         if (isOrphan && wasOrphan && replica.state().queue().live().count() == 0) {
             deleteIf(IF_EMPTY);
         }

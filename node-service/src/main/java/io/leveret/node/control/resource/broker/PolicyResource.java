@@ -16,10 +16,10 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.PolicyDiagnostics;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -267,9 +267,10 @@ public final class PolicyResource {
     /** Returns the keys that fewer objects would lose if the policy inherited; none while the cluster cannot do so. */
     private static List<String> keptByInherit(ClusterImage image, PolicyDefinition policy, SettingsDiff diff) {
         Map<String, Integer> displaced = diff.countDisplacedBy(policy.name());
-        FeatureFlags flags = new FeatureFlags(image);
-        boolean isSupported = flags.isEnabled(Feature.POLICY_INHERITANCE)
-                || flags.nodesLacking(Feature.POLICY_INHERITANCE).isEmpty();
+        boolean isSupported = image.isEnabled(Feature.POLICY_INHERITANCE)
+                || new FeatureFlags(image)
+                        .nodesLacking(Feature.POLICY_INHERITANCE)
+                        .isEmpty();
         if (displaced.isEmpty() || !isSupported || PolicyInheritance.inherits(policy.definition())) {
             return List.of();
         }

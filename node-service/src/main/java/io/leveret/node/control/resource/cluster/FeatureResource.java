@@ -2,8 +2,8 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.view.FeatureView;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -53,10 +53,10 @@ public final class FeatureResource {
     }
 
     private HandlerResponse list(ControlRequest request) {
-        FeatureFlags flags = new FeatureFlags(resources.cluster().image());
+        DefinitionsImage image = resources.cluster().image().definitions();
         List<FeatureView> features = new ArrayList<>(RABBITMQ_FLAGS);
         for (Feature feature : Feature.values()) {
-            String state = flags.isEnabled(feature) ? "enabled" : "disabled";
+            String state = image.isEnabled(feature) ? "enabled" : "disabled";
             features.add(new FeatureView(feature.flag(), feature.description(), "", state, "stable", "leveret"));
         }
         features.sort(Comparator.comparing(FeatureView::name));

@@ -4,11 +4,10 @@ import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.ProcessOperations;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ConditionalRemoval;
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.safety.AtRiskQueue;
 import io.leveret.node.control.http.Await;
@@ -71,7 +70,7 @@ public final class ForgetResource {
                 node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
         MetadataStore store = resources.requireWritable();
         boolean isForced = "anything".equals(request.query().get("lose"));
-        if (!isForced && new FeatureFlags(image).isEnabled(Feature.NODE_CLEANUP)) {
+        if (!isForced && image.isEnabled(Feature.NODE_CLEANUP)) {
             Await.outcome(store.propose(ConditionalRemoval.command(image, node)));
         } else {
             forgetUnconditionally(store, image, node);

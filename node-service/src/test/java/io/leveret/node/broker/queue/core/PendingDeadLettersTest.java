@@ -279,7 +279,8 @@ class PendingDeadLettersTest {
     void restoredDeadLetterIsNotDelivered() {
         StoredQueue target = declare("q", Map.of());
         Client client = source.consume(0);
-        SavedMessage saved = new SavedMessage(LeaderFixture.message("a"), null, new RequeueState(0, RequeueState.Death.REJECTED));
+        SavedMessage saved =
+                new SavedMessage(LeaderFixture.message("a"), null, new RequeueState(0, RequeueState.Death.REJECTED));
         source.inside(() -> source.leader.restore(saved, new PublishId(0, 1, 1, 1)));
         assertThat(client.got).isEmpty();
         assertThat(bodies(target)).containsExactly("a");
@@ -290,7 +291,8 @@ class PendingDeadLettersTest {
         StoredQueue target = declare("q", Map.of());
         source.set(ServingState.Reason.NO_MAJORITY, true);
         source.publish("a");
-        source.inside(() -> source.leader.restoreRequeues(source.state.live().ids(), new RequeueState(0, RequeueState.Death.REJECTED)));
+        source.inside(() -> source.leader.restoreRequeues(
+                source.state.live().ids(), new RequeueState(0, RequeueState.Death.REJECTED)));
         assertThat(target.messages).isEmpty();
         source.set(ServingState.Reason.NO_MAJORITY, false);
         assertThat(bodies(target)).containsExactly("a");

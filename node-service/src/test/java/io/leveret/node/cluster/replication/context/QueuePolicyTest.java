@@ -7,6 +7,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -41,7 +42,12 @@ class QueuePolicyTest {
             @Nullable Map<String, Object> policy,
             @Nullable Map<String, Object> operatorPolicy) {
         QueueDefinition queue = new QueueDefinition(QueueName.of("/", "q"), true, false, false, arguments);
-        return QueuePolicy.of(queue, EffectivePolicy.merge(policy(policy), policy(operatorPolicy)), SETTINGS, 3);
+        return QueuePolicy.of(
+                queue,
+                EffectivePolicy.merge(policy(policy), policy(operatorPolicy)),
+                DefinitionsImage.EMPTY,
+                SETTINGS,
+                3);
     }
 
     private static @Nullable PolicyDefinition policy(@Nullable Map<String, Object> definition) {
@@ -82,7 +88,7 @@ class QueuePolicyTest {
                 new QueueDefinition(QueueName.of("/", "q"), true, false, false, Map.of("x-queue-type", "quorum"));
         EffectivePolicy policy = new PolicyMatcher(List.of(), List.of()).forQueue(queue);
         assertThat(List.of(1, 2, 3, 5))
-                .extracting(nodes -> QueuePolicy.of(queue, policy, SETTINGS, nodes)
+                .extracting(nodes -> QueuePolicy.of(queue, policy, DefinitionsImage.EMPTY, SETTINGS, nodes)
                         .replication()
                         .minInSync())
                 .containsExactly(1, 2, 2, 2);

@@ -1,4 +1,4 @@
-package io.leveret.node.cluster.metadata;
+package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
@@ -16,10 +16,10 @@ public enum Feature {
     /** Needs a flag because a leader on an older release cannot export the messages of its queue. */
     QUEUE_BACKUP("Back up the messages of queues"),
 
-    /** An older node cannot apply {@link ClusterCommand.RenameNode}. */
+    /** An older node cannot apply {@code ClusterCommand.RenameNode}. */
     NODE_RENAMING("Give a node another name"),
 
-    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not report its disk's progress to peers. */
+    /** An older node cannot apply {@code ClusterCommand.NodeBack}, and does not report its disk's progress to peers. */
     DISK_RECOVERY("Detect a data directory that was unmounted or restored, and merge its messages"),
     /** An older node counts internal queues against max-queues when it applies a declaration. */
     INTERNAL_QUEUES("Do not count internal queues against max-queues"),
@@ -36,15 +36,15 @@ public enum Feature {
     /** An older node drops the markers that record which history a passive vhost has copied. */
     REPLICATION_HISTORY("Let each passive cluster mark the history that it copies"),
 
-    /** An older node cannot apply {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
+    /** An older node cannot apply {@code ClusterCommand.Evict} and {@code ClusterCommand.TakeOver}. */
     EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down"),
 
-    /** An older node drops the nodes' zones, and mistakes a {@link ReplicaMove} task for a shovel or similar task. */
+    /** An older node drops the nodes' zones, and mistakes a {@code ReplicaMove} task for a shovel or similar task. */
     REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance"),
     /** An older node cannot read the stored permissions of an external user, or treats that user as internal. */
     EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations"),
 
-    /** An older node ignores zones when it applies {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
+    /** An older node ignores zones when it applies {@code ClusterCommand.Evict} and {@code ClusterCommand.TakeOver}. */
     ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent"),
     /** An older node closes the inter-node link when it receives a request for a routing lease. */
     ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
@@ -68,7 +68,7 @@ public enum Feature {
     /** An older node considers such a shovel invalid, and so never starts it if it is that node's turn. */
     LOCAL_SHOVELS("Accept shovels with the protocol local or a consumer name"),
 
-    /** An older node cannot apply {@link ClusterCommand.ChangeMember}, or read a resized quorum queue in a snapshot. */
+    /** An older node cannot apply {@code ClusterCommand.ChangeMember}, or read a resized quorum queue in a snapshot. */
     QUORUM_MEMBERS("Add and remove the members of a quorum queue"),
 
     /** An older node closes the inter-node link if a publish is flagged as lingering. */
@@ -105,17 +105,18 @@ public enum Feature {
     /** An older node cannot decode the state of a queue that has pending dead letters but no reservation. */
     PENDING_DEAD_LETTERS("Replicate which messages of a classic queue wait for their dead-letter targets"),
 
-    /** An older node cannot apply {@link ClusterCommand.DeclareAll}. */
+    /** An older node cannot apply {@code ClusterCommand.DeclareAll}. */
     DECLARATION_BATCHES("Commit consecutive no-wait declarations together"),
 
     /** An older node closes the inter-node link when it receives an MQTT request, and does not compact queues. */
     MQTT("Serve MQTT, with replicated wills and retained messages"),
 
-    /** An older node cannot apply {@link ClusterCommand.ForgetUnchanged}. */
+    /** An older node cannot apply {@code ClusterCommand.ForgetUnchanged}. */
     NODE_CLEANUP("Forget members that are down and that peer discovery no longer lists"),
-    /** An older node cannot apply {@link ClusterCommand.Release}, and ends a holder's status when its node restarts. */
+    /** An older node cannot apply {@code ClusterCommand.Release}, and ends a holder's status when its node restarts. */
     HOLDER_RELEASE("Let a restarted replica lead unless its leader has committed without it");
 
+    private final String flag = name().toLowerCase(Locale.ROOT);
     private final String description;
 
     Feature(String description) {
@@ -124,7 +125,7 @@ public enum Feature {
 
     /** Returns the flag name that is shown to operators and stored in the metadata. */
     public String flag() {
-        return name().toLowerCase(Locale.ROOT);
+        return flag;
     }
 
     public String description() {
@@ -140,7 +141,7 @@ public enum Feature {
                 .toList();
     }
 
-    static List<String> flags() {
+    public static List<String> flags() {
         return Stream.of(values()).map(Feature::flag).toList();
     }
 
