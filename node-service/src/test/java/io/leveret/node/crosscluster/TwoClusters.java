@@ -39,6 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
 abstract class TwoClusters {
     static final Duration SOON = Duration.ofSeconds(30);
     private static final JsonMapper JSON = new JsonMapper();
+    private static final List<String> INITIAL_FLAGS =
+            List.of("passive_clusters", "replication_history", "standby_verify");
 
     static ControlFixture first;
     static ControlFixture second;
@@ -60,9 +62,7 @@ abstract class TwoClusters {
     }
 
     static ControlFixture flagged(ControlFixture node) {
-        node.define(FeatureFlags.changeToEnable(Feature.STANDBY_VERIFY.flag()));
-        node.define(FeatureFlags.changeToEnable(Feature.PASSIVE_CLUSTERS.flag()));
-        node.define(FeatureFlags.changeToEnable(Feature.REPLICATION_HISTORY.flag()));
+        INITIAL_FLAGS.forEach(flag -> node.define(FeatureFlags.changeToEnable(flag)));
         return node;
     }
 
@@ -70,6 +70,16 @@ abstract class TwoClusters {
     static void stop() throws Exception {
         first.close();
         second.close();
+    }
+
+    /** A flag that an earlier test has enabled would imply the others of its level. */
+    @BeforeEach
+    void resetFlags() {
+        for (ControlFixture node : List.of(first, second)) {
+            Feature.flags().stream()
+                    .filter(flag -> !INITIAL_FLAGS.contains(flag))
+                    .forEach(flag -> node.define(new DefinitionChange.SetFeatureFlag(flag, false)));
+        }
     }
 
     @BeforeEach

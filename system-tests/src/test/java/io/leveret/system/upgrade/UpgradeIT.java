@@ -13,11 +13,14 @@ import io.leveret.system.harness.Release;
 import io.leveret.system.harness.Schedule;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
@@ -40,46 +43,6 @@ class UpgradeIT {
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
     /** Its leader starts to replicate reservations once the flags are enabled, and must not do so before. */
     private static final String QUORUM = "quorum.1";
-
-    private static final List<String> FLAGS_AFTER_1_3 = List.of("holder_release", "node_cleanup");
-    private static final List<String> FLAGS_AFTER_1_2 = concat(
-            FLAGS_AFTER_1_3,
-            "atomic_deletion",
-            "binary_routing_keys",
-            "chunked_frames",
-            "declaration_batches",
-            "delivery_count_mode",
-            "diagnosis_silences",
-            "lease_over_raft",
-            "link_reports",
-            "mqtt",
-            "pending_dead_letters",
-            "policy_batches",
-            "policy_inheritance",
-            "transactional_retry");
-    private static final List<String> FLAGS_AFTER_1_1 = concat(
-            FLAGS_AFTER_1_2,
-            "publish_linger",
-            "consumer_claims",
-            "delayed_retry",
-            "local_shovels",
-            "message_age",
-            "message_deduplication",
-            "queue_pause",
-            "queue_usage",
-            "quorum_members",
-            "routing_lease",
-            "shared_bodies",
-            "transient_exchanges",
-            "vhost_protection",
-            "zone_aware_eviction");
-    private static final List<String> FLAGS_AFTER_1_0 = concat(
-            FLAGS_AFTER_1_1,
-            "early_failover",
-            "external_authors",
-            "replica_placement",
-            "replication_history",
-            "standby_verify");
 
     private final History history = new History();
 
@@ -115,40 +78,50 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(FLAGS_AFTER_1_3);
+        goForthAndBackUnderLoad();
     }
 
     @Test
     void fromFormatFive() throws Exception {
         start(Release.of("1.2.0"));
-        goForthAndBackUnderLoad(FLAGS_AFTER_1_2);
+        goForthAndBackUnderLoad();
     }
 
     @Test
     void fromFormatFour() throws Exception {
         start(Release.of("1.1.0"));
-        goForthAndBackUnderLoad(FLAGS_AFTER_1_1);
+        goForthAndBackUnderLoad();
     }
 
     @Test
     void fromFormatThree() throws Exception {
         start(Release.of("1.0.0"));
-        goForthAndBackUnderLoad(FLAGS_AFTER_1_0);
+        goForthAndBackUnderLoad();
     }
 
     @Test
     void fromFormatTwo() throws Exception {
         start(Release.of("0.3.0"));
-        goForthAndBackUnderLoad(
-                concat(FLAGS_AFTER_1_0, "bcc_keys", "disk_recovery", "internal_queues", "passive_clusters"));
+        goForthAndBackUnderLoad();
     }
 
     private static List<String> concat(List<String> flags, String... more) {
         return Stream.concat(flags.stream(), Stream.of(more)).toList();
     }
 
-    /** @param newFlags the feature flags that the earlier release lacks */
-    private void goForthAndBackUnderLoad(List<String> newFlags) throws Exception {
+    /** Returns the flags that the upgrade guide lists for later releases. */
+    private static List<String> flagsAfter(String version) throws IOException {
+        return Files.readAllLines(PRESENT.resolve("docs/operating/upgrading.md")).stream()
+                .dropWhile(line -> !line.startsWith("| " + version + " | `"))
+                .skip(1)
+                .takeWhile(line -> line.startsWith("|"))
+                .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line).results())
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private void goForthAndBackUnderLoad() throws Exception {
+        List<String> newFlags = flagsAfter(formerVersion);
         StoredState state = StoredState.in(cluster);
         Answers answers = new Answers(cluster);
         BrokersOwnState own = new BrokersOwnState(cluster, newFlags.contains("internal_queues"));

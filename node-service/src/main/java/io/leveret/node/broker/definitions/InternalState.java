@@ -10,7 +10,8 @@ import org.pcollections.TreePSet;
  * The broker's own state within the definitions. It is only modified by {@link DefinitionChange.Internal} changes, and
  * never appears in listings, exports or events of parameters. Immutable.
  *
- * @param featureFlags the enabled flags, including those that are unknown to this release
+ * @param featureFlags the stored flags, including those that are unknown to this release
+ * @param level derived from the flags
  * @param releases the release that each node has announced, by node name
  * @param migration null if no migration is in progress
  * @param vhostSettings the settings of the vhosts for which any were ever set
@@ -18,12 +19,13 @@ import org.pcollections.TreePSet;
  */
 public record InternalState(
         TreePSet<String> featureFlags,
+        Feature.Level level,
         TreePMap<String, Release> releases,
         @Nullable Migration migration,
         TreePMap<VhostName, VhostSettings> vhostSettings,
         TreePMap<VhostName, VhostReplicationState> replications) {
-    static final InternalState EMPTY =
-            new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
+    static final InternalState EMPTY = new InternalState(
+            TreePSet.empty(), Feature.Level.NONE, TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
     /** The release that a node process runs, the feature flags that it supports, and its availability zone, if any. */
     public record Release(
@@ -33,34 +35,31 @@ public record InternalState(
             @Nullable String zone) {}
 
     boolean isEnabled(Feature feature) {
-        return featureFlags.contains(feature.flag());
+        return feature.isEnabled(level, featureFlags);
     }
 
     InternalState withFlag(String flag, boolean isEnabled) {
-        return new InternalState(
-                isEnabled ? featureFlags.plus(flag) : featureFlags.minus(flag),
-                releases,
-                migration,
-                vhostSettings,
-                replications);
+        TreePSet<String> flags = isEnabled ? featureFlags.plus(flag) : featureFlags.minus(flag);
+        return new InternalState(flags, Feature.levelOf(flags), releases, migration, vhostSettings, replications);
     }
 
     InternalState withRelease(String node, @Nullable Release release) {
-        return new InternalState(featureFlags, update(releases, node, release), migration, vhostSettings, replications);
+        return new InternalState(
+                featureFlags, level, update(releases, node, release), migration, vhostSettings, replications);
     }
 
     InternalState withMigration(@Nullable Migration newMigration) {
-        return new InternalState(featureFlags, releases, newMigration, vhostSettings, replications);
+        return new InternalState(featureFlags, level, releases, newMigration, vhostSettings, replications);
     }
 
     InternalState withSettings(VhostName vhost, @Nullable VhostSettings settings) {
         return new InternalState(
-                featureFlags, releases, migration, update(vhostSettings, vhost, settings), replications);
+                featureFlags, level, releases, migration, update(vhostSettings, vhost, settings), replications);
     }
 
     InternalState withReplication(VhostName vhost, @Nullable VhostReplicationState replication) {
         return new InternalState(
-                featureFlags, releases, migration, vhostSettings, update(replications, vhost, replication));
+                featureFlags, level, releases, migration, vhostSettings, update(replications, vhost, replication));
     }
 
     private static <K, V> TreePMap<K, V> update(TreePMap<K, V> map, K key, @Nullable V value) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * View of the feature flags in the cluster metadata. Each process announces the features that it supports. A flag is
+ * Decides when feature flags can be enabled. Each process announces the features that it supports. A flag is
  * enabled once all members have announced it, and is never disabled. Announcements and flags are both stored in the
  * {@link InternalState}.
  *
@@ -24,7 +24,7 @@ public record FeatureFlags(ClusterImage image) {
         return new DefinitionChange.SetFeatureFlag(flag, true);
     }
 
-    /** Returns the enabled flags in sorted order, including any that this release does not support. */
+    /** Returns the stored flags in sorted order, including any that this release does not support. */
     public List<String> enabledFlags() {
         return List.copyOf(state().featureFlags());
     }
@@ -64,7 +64,9 @@ public record FeatureFlags(ClusterImage image) {
         }
         List<DefinitionChange> changes = new ArrayList<>();
         for (Feature feature : Feature.values()) {
-            if (!image.isEnabled(feature) && nodesLacking(feature).isEmpty()) {
+            // Older nodes do not know levels, so a flag is stored even if its feature is already enabled.
+            if (!state().featureFlags().contains(feature.flag())
+                    && nodesLacking(feature).isEmpty()) {
                 changes.add(changeToEnable(feature.flag()));
             }
         }

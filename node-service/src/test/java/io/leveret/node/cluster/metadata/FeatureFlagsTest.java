@@ -58,6 +58,14 @@ class FeatureFlagsTest {
     }
 
     @Test
+    void flagsThatTheLevelImpliesAreStillStored() {
+        apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.MQTT.flag())));
+        assertThat(flags.image().isEnabled(FEATURE)).isTrue();
+        startNew(A, 1);
+        assertThat(flags.enabledFlags()).containsExactlyInAnyOrderElementsOf(Feature.flags());
+    }
+
+    @Test
     void aZoneIsStoredOnlyWhenNoOldNodeIsLeftAndOutlastsARestart() {
         startOld(B, 1);
         startNew(A, 1);

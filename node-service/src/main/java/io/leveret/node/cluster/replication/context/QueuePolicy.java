@@ -48,17 +48,13 @@ public record QueuePolicy(
             DefinitionsImage image,
             ReplicationSettings settings,
             int dataNodes) {
-        QueueSettings queue = QueueSettings.of(definition, policy.definition());
-        // Due times are replicated along with the claims. Until then, only the leader knows them.
-        boolean mayClaim = image.isEnabled(Feature.CONSUMER_CLAIMS)
-                && (queue.retry() == null || image.isEnabled(Feature.DELAYED_RETRY));
         return new QueuePolicy(
-                queue,
+                QueueSettings.of(definition, policy.definition()),
                 leaderSettings(definition, policy.mirroring(), settings, dataNodes),
                 isLazy(definition, policy),
                 modeOf(image.role(definition.name().vhost())),
                 new DuplicateSettings(
-                        mayClaim
+                        image.isEnabled(Feature.CONSUMER_CLAIMS)
                                 ? DuplicateSettings.Claims.of(definition, policy.definition())
                                 : DuplicateSettings.Claims.NEVER,
                         image.isEnabled(Feature.MESSAGE_DEDUPLICATION)
