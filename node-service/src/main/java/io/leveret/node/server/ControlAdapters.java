@@ -8,19 +8,18 @@ import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.broker.browse.QueueReader;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.move.MessageTaker;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.MessageLedger;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.clients.ClientListeners;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LeaderReader;
 import io.leveret.node.cluster.replication.LeaderTaker;
+import io.leveret.node.cluster.replication.LocalLeader;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueRestore;
 import io.leveret.node.cluster.replication.QueueTail;
-import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.replication.leader.RestorePage;
 import io.leveret.node.config.ClientListener;
@@ -218,15 +217,9 @@ final class ControlAdapters {
         @Override
         public <T> CompletionStage<T> readLedger(QueuePlacement queue, Function<MessageLedger, T> reader) {
             LocalReplica replica = replicas.replica(queue.incarnation());
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        Leadership leadership = replica == null ? null : replica.leadership(queue.epoch());
-                        if (leadership == null) {
-                            throw new QueueUnavailableException("the leader of the queue is changing");
-                        }
-                        return reader.apply(leadership.queue().ledger());
-                    },
-                    replica == null ? Runnable::run : replica.executor());
+            return new LocalLeader(replica, queue.epoch(), "the leader of the queue is changing")
+                    .call(leadership -> CompletableFuture.completedFuture(
+                            reader.apply(leadership.queue().ledger())));
         }
 
         @Override

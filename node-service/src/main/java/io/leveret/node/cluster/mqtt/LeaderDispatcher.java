@@ -5,9 +5,8 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.MqttQueues;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.replication.LocalReplica;
+import io.leveret.node.cluster.replication.LocalLeader;
 import io.leveret.node.cluster.replication.leader.CompactedQueue;
-import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,20 +38,10 @@ final class LeaderDispatcher {
 
     /** Runs the action on the queue's executor. Fails with {@link QueueUnavailableException} unless this node leads it. */
     <T> CompletionStage<T> onQueue(QueueName name, Function<CompactedQueue, CompletionStage<T>> action) {
-        QueuePlacement placement = context.store().cluster().placement(name);
-        LocalReplica replica = placement == null ? null : context.replicas().replica(placement.incarnation());
-        if (placement == null || replica == null) {
-            return CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged());
-        }
-        return CompletableFuture.completedFuture(placement.epoch())
-                .thenComposeAsync(
-                        epoch -> {
-                            Leadership leadership = replica.leadership(epoch);
-                            return leadership != null && leadership.driver().store() instanceof CompactedQueue queue
-                                    ? action.apply(queue)
-                                    : CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged());
-                        },
-                        replica.executor());
+        LocalLeader leader = context.replicas().leader(name, QueueUnavailableException.LEADER_CHANGED);
+        return leader.call(leadership -> leadership.driver().store() instanceof CompactedQueue queue
+                ? action.apply(queue)
+                : CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged()));
     }
 
     CompletionStage<Boolean> onCoordinator(

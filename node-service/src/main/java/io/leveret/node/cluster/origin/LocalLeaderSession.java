@@ -94,12 +94,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     private void runInBatch(Consumer<LeaderSubscription> request) {
-        withSubscription(target -> {
-            Leadership leadership = replica.leadership(epoch);
-            if (leadership != null) {
-                leadership.runInBatch(() -> request.accept(target));
-            }
-        });
+        withSubscription(target -> replica.runInBatch(epoch, leadership -> request.accept(target)));
     }
 
     @Override
@@ -173,12 +168,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
 
     @Override
     public void reportInterruption() {
-        runOnLeader(() -> {
-            Leadership leadership = replica.leadership(epoch);
-            if (leadership != null) {
-                leadership.deleter().onConsumerInterrupted();
-            }
-        });
+        runOnLeader(() -> replica.ifLeading(epoch, leadership -> leadership.deleter().onConsumerInterrupted()));
     }
 
     @Override

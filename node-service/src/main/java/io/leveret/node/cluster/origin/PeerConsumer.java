@@ -127,7 +127,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             case RemoteFrame.ABORT:
                 return ifOpen(LeaderSubscription::abort);
             case RemoteFrame.INTERRUPT:
-                return this::reportInterruption;
+                return () -> replica.ifLeading(
+                        epoch, leadership -> leadership.deleter().onConsumerInterrupted());
             case RemoteFrame.CLOSE:
                 return this::close;
             default:
@@ -154,19 +155,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     private Runnable inBatch(Consumer<LeaderSubscription> request) {
-        return ifOpen(target -> {
-            Leadership leadership = replica.leadership(epoch);
-            if (leadership != null) {
-                leadership.runInBatch(() -> request.accept(target));
-            }
-        });
-    }
-
-    private void reportInterruption() {
-        Leadership leadership = replica.leadership(epoch);
-        if (leadership != null) {
-            leadership.deleter().onConsumerInterrupted();
-        }
+        return ifOpen(target -> replica.runInBatch(epoch, leadership -> request.accept(target)));
     }
 
     private void waitForCredit(boolean isSparse) {

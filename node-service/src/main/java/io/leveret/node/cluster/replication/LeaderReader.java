@@ -4,11 +4,11 @@ import io.leveret.node.broker.browse.QueueReader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.MessageStatus;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.MessagePositions;
 import io.leveret.node.broker.queue.core.QueueLeader;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the local replica of a queue while it leads the given epoch. Thread-safe. */
@@ -26,23 +25,22 @@ public final class LeaderReader implements QueueReader {
     /** Estimated memory for a message's names and short properties, which {@link LiveMessage#bytes} omits. */
     private static final int OVERHEAD_BYTES = 512;
 
-    private final @Nullable LocalReplica replica;
-    private final long epoch;
+    private final LocalLeader leader;
 
     /** @param replica null if this node has none, in which case all calls fail */
     public LeaderReader(@Nullable LocalReplica replica, long epoch) {
-        this.replica = replica;
-        this.epoch = epoch;
+        this.leader =
+                new LocalLeader(replica, epoch, "the leader of the queue has changed while it was read. Try again");
     }
 
     @Override
     public CompletionStage<Slice> list(Range range, int maxCount) {
-        return onExecutor(local -> CompletableFuture.completedFuture(list(local, range, maxCount)));
+        return leader.call(leadership -> CompletableFuture.completedFuture(list(leadership, range, maxCount)));
     }
 
-    private Slice list(LocalReplica local, Range range, int maxCount) {
-        QueueLeader queue = requireLeadership(local).queue();
-        LiveMessages live = local.state().queue().live();
+    private static Slice list(Leadership leadership, Range range, int maxCount) {
+        QueueLeader queue = leadership.queue();
+        LiveMessages live = leadership.replica().state().queue().live();
         MessageId until = Objects.requireNonNullElseGet(range.until(), () -> newestId(live));
         MessageId after = Objects.requireNonNullElseGet(range.after(), () -> idBefore(live, range.offset()));
         List<Entry> entries = new ArrayList<>();
@@ -100,13 +98,13 @@ public final class LeaderReader implements QueueReader {
     @Override
     public CompletionStage<Contents> read(List<Entry> entries) {
         List<MessageId> ids = entries.stream().map(Entry::id).toList();
-        return onExecutor(local -> read(local, ids, new Contents(new HashMap<>(), new HashSet<>())));
+        return leader.call(
+                leadership -> read(leadership.replica(), ids, new Contents(new HashMap<>(), new HashSet<>())));
     }
 
     /** Adds the messages to the result. Those that the journal moves during the read are read again. */
-    private CompletionStage<Contents> read(LocalReplica local, List<MessageId> ids, Contents result) {
-        requireLeadership(local);
-        LiveMessages live = local.state().queue().live();
+    private CompletionStage<Contents> read(ReplicaComponents replica, List<MessageId> ids, Contents result) {
+        LiveMessages live = replica.state().queue().live();
         List<LiveMessage> requested = new ArrayList<>();
         for (MessageId id : ids) {
             LiveMessage entry = live.get(id);
@@ -120,14 +118,13 @@ public final class LeaderReader implements QueueReader {
         if (requested.isEmpty()) {
             return CompletableFuture.completedFuture(result);
         }
-        return local.components()
-                .readWithReservation(requested)
+        return replica.readWithReservation(requested)
                 .thenComposeAsync(
                         copies -> {
                             copies.forEach(copy -> result.messages().put(copy.id(), copy.message()));
-                            return read(local, findMoved(requested, live, result), result);
+                            return read(leader.require().replica(), findMoved(requested, live, result), result);
                         },
-                        local.executor());
+                        replica.executor());
     }
 
     /** Returns the missing messages that have a new position, and records the others as unreadable. */
@@ -142,23 +139,5 @@ public final class LeaderReader implements QueueReader {
             }
         }
         return moved;
-    }
-
-    private <T> CompletionStage<T> onExecutor(Function<LocalReplica, CompletionStage<T>> task) {
-        return replica == null
-                ? CompletableFuture.failedFuture(leaderChanged())
-                : CompletableFuture.completedFuture(replica).thenComposeAsync(task, replica.executor());
-    }
-
-    private Leadership requireLeadership(LocalReplica local) {
-        Leadership leadership = local.leadership(epoch);
-        if (leadership == null) {
-            throw leaderChanged();
-        }
-        return leadership;
-    }
-
-    private static QueueUnavailableException leaderChanged() {
-        return new QueueUnavailableException("the leader of the queue has changed while it was read. Try again");
     }
 }

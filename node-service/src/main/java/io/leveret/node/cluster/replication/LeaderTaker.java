@@ -2,9 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.move.MessageTaker;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.QueueLeader;
-import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,29 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes messages from the local replica of a queue while it leads the given epoch. Thread-safe. */
 public final class LeaderTaker implements MessageTaker {
-    private final @Nullable LocalReplica replica;
-    private final long epoch;
+    private final LocalLeader leader;
 
     /** @param replica null if this node has none */
     public LeaderTaker(@Nullable LocalReplica replica, long epoch) {
-        this.replica = replica;
-        this.epoch = epoch;
+        this.leader = new LocalLeader(replica, epoch, "the leader of the queue has changed. Start the move again");
     }
 
     @Override
     public CompletionStage<@Nullable Set<MessageId>> take(List<MessageId> ids) {
-        LocalReplica local = replica;
-        return local == null
-                ? CompletableFuture.failedFuture(leaderChanged())
-                : CompletableFuture.<@Nullable Set<MessageId>>supplyAsync(() -> take(local, ids), local.executor());
+        return leader.<@Nullable Set<MessageId>>call(
+                leadership -> CompletableFuture.completedFuture(take(leadership.queue(), ids)));
     }
 
-    private @Nullable Set<MessageId> take(LocalReplica local, List<MessageId> ids) {
-        Leadership leadership = local.leadership(epoch);
-        if (leadership == null) {
-            throw leaderChanged();
-        }
-        QueueLeader queue = leadership.queue();
+    private static @Nullable Set<MessageId> take(QueueLeader queue, List<MessageId> ids) {
         if (!queue.mayTake()) {
             return null;
         }
@@ -51,21 +40,12 @@ public final class LeaderTaker implements MessageTaker {
 
     @Override
     public CompletionStage<?> giveBack(List<MessageId> ids) {
-        LocalReplica local = replica;
-        if (local == null || ids.isEmpty()) {
+        LocalReplica replica = leader.replica();
+        if (replica == null || ids.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
         return CompletableFuture.runAsync(
-                () -> {
-                    Leadership leadership = local.leadership(epoch);
-                    if (leadership != null) {
-                        leadership.runInBatch(() -> ids.forEach(leadership.queue()::giveBack));
-                    }
-                },
-                local.executor());
-    }
-
-    private static QueueUnavailableException leaderChanged() {
-        return new QueueUnavailableException("the leader of the queue has changed. Start the move again");
+                () -> replica.runInBatch(leader.epoch(), leadership -> ids.forEach(leadership.queue()::giveBack)),
+                replica.executor());
     }
 }

@@ -164,6 +164,19 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return current != null && current.epoch() == epoch ? current : null;
     }
 
+    /** Runs the action if this replica leads the given epoch. Call on the executor. */
+    public void ifLeading(long epoch, Consumer<Leadership> action) {
+        Leadership current = leadership(epoch);
+        if (current != null) {
+            action.accept(current);
+        }
+    }
+
+    /** Like {@link #ifLeading}, for an action whose effect is checked at the end of the batch. */
+    public void runInBatch(long epoch, Consumer<Leadership> action) {
+        ifLeading(epoch, action.andThen(current -> components.endOfBatchTask().schedule()));
+    }
+
     /** Returns whether this node leads the queue according to its local metadata. May be called from any thread. */
     public boolean isLeading() {
         return isLeading;
@@ -309,14 +322,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** Moves the leadership of the given epoch to another in-sync replica. */
     void moveLeadershipTo(NodeName target, long epoch) {
-        Leadership current = leadership(epoch);
-        if (current != null) {
-            successorSelector.startMoveTo(
-                    current.driver().plannedMove(),
-                    components.context().nodeNumbers().number(target),
-                    components.context().clock.nanoTime());
-            components.endOfBatchTask().schedule();
-        }
+        int node = components.context().nodeNumbers().number(target);
+        long nowNanos = components.context().clock.nanoTime();
+        runInBatch(epoch, current -> successorSelector.startMoveTo(current.driver().plannedMove(), node, nowNanos));
     }
 
     /** Returns whether the node is stopping and the leadership has not moved yet. May be called from any thread. */

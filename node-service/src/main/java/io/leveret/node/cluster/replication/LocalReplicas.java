@@ -394,22 +394,16 @@ public final class LocalReplicas {
 
     /** Traces a queue's next message until its confirm. Fails with {@link QueueUnavailableException} on non-leaders. */
     public CompletionStage<MessageTrace> traceNext(QueueName name) {
+        return leader(name, "the leader of " + name + " has changed; try again")
+                .call(leadership -> leadership.tracer().traceNext());
+    }
+
+    /** Returns the queue's leader in its current epoch, which refuses all calls unless it is local. Thread-safe. */
+    public LocalLeader leader(QueueName name, String refusal) {
         QueuePlacement placement = store.cluster().placement(name);
-        LocalReplica replica = find(name);
-        CompletionStage<MessageTrace> leaderChanged = CompletableFuture.failedFuture(
-                new QueueUnavailableException("the leader of " + name + " has changed; try again"));
-        if (placement == null || replica == null) {
-            return leaderChanged;
-        }
-        return CompletableFuture.completedFuture(placement.epoch())
-                .thenComposeAsync(
-                        epoch -> {
-                            Leadership leadership = replica.leadership(epoch);
-                            return leadership == null
-                                    ? leaderChanged
-                                    : leadership.tracer().traceNext();
-                        },
-                        replica.executor());
+        return placement == null
+                ? new LocalLeader(null, 0, refusal)
+                : new LocalLeader(replicas.find(placement.incarnation()), placement.epoch(), refusal);
     }
 
     /** Completes with the queue's replication status, or with null if this node does not lead the queue. */

@@ -8,13 +8,13 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueState;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.core.MessageCopy;
-import io.leveret.node.cluster.replication.leader.QueueStore;
+import io.leveret.node.cluster.replication.leader.Leadership;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -50,18 +50,15 @@ public record QueuePage(
 
     /** Reads a page. Fails with {@link QueueUnavailableException} if the leader has changed. Thread-safe. */
     public static CompletionStage<QueuePage> read(@Nullable LocalReplica replica, Cursor cursor) {
-        return replica == null
-                ? CompletableFuture.failedFuture(leaderChanged())
-                : CompletableFuture.completedFuture(cursor)
-                        .thenComposeAsync(start -> readOnExecutor(replica, start), replica.executor());
+        LocalLeader leader = new LocalLeader(replica, cursor.epoch, LEADER_CHANGED);
+        return leader.call(leadership -> readOnExecutor(leader, leadership, cursor));
     }
 
-    private static CompletionStage<QueuePage> readOnExecutor(LocalReplica replica, Cursor start) {
-        LiveMessages live = queueState(replica, start).live();
+    private static CompletionStage<QueuePage> readOnExecutor(LocalLeader leader, Leadership leadership, Cursor start) {
+        ReplicaComponents replica = leadership.replica();
+        LiveMessages live = replica.state().queue().live();
         MessageId until = Collections.min(List.of(start.until, replica.state().end()));
-        QueueStore store =
-                Objects.requireNonNull(replica.leadership(start.epoch)).driver().store();
-        if (!store.pin(until) && until.equals(start.until)) {
+        if (!leadership.driver().store().pin(until) && until.equals(start.until)) {
             throw new QueueUnavailableException("it was compacted while it was read");
         }
         List<LiveMessage> selected = new ArrayList<>();
@@ -78,13 +75,14 @@ public record QueuePage(
         if (selected.isEmpty()) {
             return CompletableFuture.completedFuture(new QueuePage(List.of(), null));
         }
-        CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);
+        CompletionStage<List<MessageCopy>> pendingRead = replica.readWithReservation(selected);
         Cursor boundedCursor = new Cursor(start.incarnation, start.epoch, start.after, until);
-        return pendingRead.thenApply(copies -> of(selected, copies, queueState(replica, start), boundedCursor));
+        return pendingRead.thenApply(copies -> of(selected, copies, leader.require(), boundedCursor));
     }
 
     /** Builds a page. If the journal moved a message during the read, the page ends there and the next one retries. */
-    private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, QueueState state, Cursor start) {
+    private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, Leadership leader, Cursor start) {
+        QueueState state = leader.replica().state().queue();
         LiveMessages live = state.live();
         Map<MessageId, Message> byId = copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
         List<SavedMessage> messages = new ArrayList<>();
@@ -103,16 +101,5 @@ public record QueuePage(
             lastId = entry.id();
         }
         return new QueuePage(messages, new Cursor(start.incarnation, start.epoch, lastId, start.until));
-    }
-
-    private static QueueState queueState(LocalReplica replica, Cursor cursor) {
-        if (replica.leadership(cursor.epoch) == null) {
-            throw leaderChanged();
-        }
-        return replica.state().queue();
-    }
-
-    private static QueueUnavailableException leaderChanged() {
-        return new QueueUnavailableException(LEADER_CHANGED);
     }
 }

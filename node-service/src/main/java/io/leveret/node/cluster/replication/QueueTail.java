@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +39,11 @@ public final class QueueTail {
 
     /** Reads the newest messages, or fails with {@link QueueUnavailableException} on a non-leader. Thread-safe. */
     public static CompletionStage<List<Entry>> read(@Nullable LocalReplica replica, long epoch) {
-        return replica == null
-                ? CompletableFuture.failedFuture(notLeader())
-                : CompletableFuture.completedFuture(replica)
-                        .thenComposeAsync(local -> readOnExecutor(local, epoch), replica.executor());
+        return new LocalLeader(replica, epoch, "the leader of the queue is changing. Try again").call(QueueTail::read);
     }
 
-    private static CompletionStage<List<Entry>> readOnExecutor(LocalReplica replica, long epoch) {
-        Leadership leadership = replica.leadership(epoch);
-        if (leadership == null) {
-            throw notLeader();
-        }
-        LiveMessages live = replica.state().queue().live();
+    private static CompletionStage<List<Entry>> read(Leadership leadership) {
+        LiveMessages live = leadership.replica().state().queue().live();
         Map<MessageId, Arrival> newest = new TreeMap<>();
         leadership.recentMessages().watch().forEach(arrival -> newest.put(arrival.id(), arrival));
         List<LiveMessage> selected = new ArrayList<>();
@@ -64,7 +56,7 @@ public final class QueueTail {
                 selected.add(0, entry);
             }
         }
-        CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);
+        CompletionStage<List<MessageCopy>> pendingRead = leadership.replica().readWithReservation(selected);
         return pendingRead.thenApply(copies -> {
             copies.forEach(copy -> newest.put(copy.id(), Arrival.of(copy.id(), copy.message())));
             return newest.values().stream()
@@ -84,9 +76,5 @@ public final class QueueTail {
             case UNACKED -> State.UNACKED;
             case RETRYING -> State.RETRYING;
         };
-    }
-
-    private static QueueUnavailableException notLeader() {
-        return new QueueUnavailableException("the leader of the queue is changing. Try again");
     }
 }

@@ -156,12 +156,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    /** Runs a consumer's request whose effect is checked at the end of the batch. */
-    public void runInBatch(Runnable request) {
-        request.run();
-        replica.endOfBatchTask().schedule();
-    }
-
     private MessageId appendToLog(QueueEvent event) {
         if (event instanceof QueueEvent.Reserved || event instanceof QueueEvent.Unreserved) {
             // Without a journal and mirrors, nothing else would commit it.
@@ -172,6 +166,10 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
             driver.store().onAppended(id, published.message());
         }
         return id;
+    }
+
+    public ReplicaComponents replica() {
+        return replica;
     }
 
     public LeaderDriver driver() {
