@@ -45,6 +45,15 @@ public interface SerialExecutor extends Executor {
         target.execute(task);
     }
 
+    /** Runs the task inline if the target is on the same event loop, and otherwise {@linkplain #handOver hands it over}. */
+    default void runOn(SerialExecutor target, Runnable task) {
+        if (loop() == target.loop()) {
+            target.run(task);
+        } else {
+            handOver(target, task);
+        }
+    }
+
     Cancellable schedule(Runnable task, long delayNanos);
 
     /** @throws IllegalStateException if called from another thread, which is a bug */

@@ -42,19 +42,11 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     private void runOnLeader(Runnable task) {
-        if (subscriberExecutor.loop() == queueExecutor.loop()) {
-            queueExecutor.run(task);
-        } else {
-            subscriberExecutor.handOver(queueExecutor, task);
-        }
+        subscriberExecutor.runOn(queueExecutor, task);
     }
 
     private void runOnOrigin(Runnable task) {
-        if (subscriberExecutor.loop() == queueExecutor.loop()) {
-            subscriberExecutor.run(task);
-        } else {
-            queueExecutor.handOver(subscriberExecutor, task);
-        }
+        queueExecutor.runOn(subscriberExecutor, task);
     }
 
     private void withSubscription(Consumer<LeaderSubscription> action) {
@@ -168,7 +160,8 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
 
     @Override
     public void reportInterruption() {
-        runOnLeader(() -> replica.ifLeading(epoch, leadership -> leadership.deleter().onConsumerInterrupted()));
+        runOnLeader(() ->
+                replica.ifLeading(epoch, leadership -> leadership.deleter().onConsumerInterrupted()));
     }
 
     @Override

@@ -246,11 +246,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         LocalReplica local = replica;
         if (local != null) {
             SerialExecutor leaderExecutor = local.executor();
-            if (executor.loop() == leaderExecutor.loop()) {
-                leaderExecutor.run(() -> local.onOriginMessage(message));
-            } else {
-                executor.handOver(leaderExecutor, () -> local.onOriginMessage(message));
-            }
+            executor.runOn(leaderExecutor, () -> local.onOriginMessage(message));
         } else if (out != null) {
             ByteBuffer frame = RemoteFrame.withoutPayload(RemoteFrame.TO_LEADER, incarnation);
             ByteBuffer head = OriginMessageCodec.encodeHead(message);

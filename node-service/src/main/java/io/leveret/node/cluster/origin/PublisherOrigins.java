@@ -163,10 +163,6 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         if (origin == null) {
             return;
         }
-        if (caller.loop() == origin.executor().loop()) {
-            origin.executor().run(() -> origin.onLeaderMessage(message));
-        } else {
-            caller.handOver(origin.executor(), () -> origin.onLeaderMessage(message));
-        }
+        caller.runOn(origin.executor(), () -> origin.onLeaderMessage(message));
     }
 }

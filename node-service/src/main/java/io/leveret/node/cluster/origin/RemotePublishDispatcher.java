@@ -27,16 +27,11 @@ final class RemotePublishDispatcher {
     /** Hands a message to its leader. Called on the link's executor. */
     void dispatch(PeerLink link, int creditBytes, LocalReplica replica, OriginMessage.ToLeader message) {
         SerialExecutor executor = replica.executor();
-        Runnable task = () -> {
+        link.executor().runOn(executor, () -> {
             // The executor catches exceptions from the queue, so the flow-control credit is always returned.
             executor.run(() -> replica.onOriginMessage(message));
             releaseCredit(link, creditBytes, replica);
-        };
-        if (link.executor() == executor.loop()) {
-            task.run();
-        } else {
-            link.executor().handOver(executor, task);
-        }
+        });
     }
 
     private void releaseCredit(PeerLink link, int creditBytes, LocalReplica replica) {

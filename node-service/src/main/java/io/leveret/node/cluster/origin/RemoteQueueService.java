@@ -190,7 +190,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * client's backlog is spooled to disk, or the client is disconnected within seconds.
      */
     private void deliver(PeerLink link, int credit, SerialExecutor target, Runnable task) {
-        runOn(link, target, () -> {
+        link.executor().runOn(target, () -> {
             target.run(task);
             DeliveryMemory memory = context.replicas.deliveryMemory();
             if (memory.isBacklogFull()) {
@@ -202,21 +202,13 @@ final class RemoteQueueService implements PeerService, PeerListener {
         });
     }
 
-    private static void runOn(PeerLink link, SerialExecutor target, Runnable task) {
-        if (link.executor() == target.loop()) {
-            task.run();
-        } else {
-            link.executor().handOver(target, task);
-        }
-    }
-
     /** Runs the task on the target executor, if there is one, and then returns the frame's flow-control credit. */
     private static void runAndRelease(PeerLink link, int credit, @Nullable SerialExecutor target, Runnable task) {
         if (target == null) {
             link.release(TrafficClass.CLIENT, credit);
             return;
         }
-        runOn(link, target, () -> {
+        link.executor().runOn(target, () -> {
             target.run(task);
             link.release(TrafficClass.CLIENT, credit);
         });

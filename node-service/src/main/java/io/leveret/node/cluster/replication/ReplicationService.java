@@ -9,7 +9,6 @@ import io.leveret.node.cluster.replication.context.NodeNumbers;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
-import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +60,11 @@ final class ReplicationService implements PeerService, PeerListener {
             return;
         }
         ReplicaMessage message = decode(in, sharedBody);
-        SerialExecutor linkExecutor = link.executor();
-        if (linkExecutor == replica.executor().loop()) {
+        link.executor().runOn(replica.executor(), () -> {
+            // The credit is returned even if handling the message fails.
             replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
             returnCredit(link, traffic, bytes);
-        } else {
-            linkExecutor.handOver(replica.executor(), () -> {
-                // The credit is returned even if handling the message fails.
-                replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
-                returnCredit(link, traffic, bytes);
-            });
-        }
+        });
     }
 
     private @Nullable LocalReplica findReplica(
