@@ -260,7 +260,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return new ForceBootMonitor(
                 store,
                 transport,
-                replicas.recoveredCounts(),
+                replicas.context().recoveredCounts,
                 settings.roster(),
                 settings.metadata(dataDir.path()),
                 majorityFinder);
@@ -278,7 +278,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Returns the number of messages in each journal stream at startup. */
     Map<Long, Long> startupCounts() {
-        return replicas.recoveredCounts().byGeneration();
+        return replicas.context().recoveredCounts.byGeneration();
     }
 
     /** Returns this node's current metadata, merged with the queues that it had at startup. */
@@ -403,7 +403,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
         setAside.deleteLeftovers();
-        replicas.deliveredIdsFile().loadAndDelete(dataDir.path());
+        replicas.context().deliveredIdsFile.loadAndDelete(dataDir.path());
         boolean isReturning = settings.metadata(dataDir.path()).readState().isReturning();
         forceBootMonitor.startReplicas(
                 () -> replicas.applyRetention(startupMetadata, isReturning, setAside),
@@ -525,7 +525,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     "some queue leaders were not transferred");
         }
 
-        replicas.deliveredIdsFile().save(dataDir.path());
+        replicas.context().deliveredIdsFile.save(dataDir.path());
         resources.close();
     }
 

@@ -153,7 +153,7 @@ final class BrokerComponents {
         permissions = new Permissions(store);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
         authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
-        replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
+        replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
         ClusterUsage usage = new ClusterUsage(() -> peersWithClients(store));
         LinkServices linkServices = newLinkServices(resources);
         links = new ReplicationLinks(linkServices);
@@ -197,7 +197,7 @@ final class BrokerComponents {
     }
 
     private void shareHeap() {
-        IndexMemory indexes = deps.replicas().indexMemory();
+        IndexMemory indexes = deps.replicas().context().indexMemory;
         indexes.shareHeapWith(this::objectBytes);
         clients.shareHeapWith(() -> definitionBytes() + indexes.usedBytes());
         deps.store().limits().shareHeapWith(() -> clients.clientHeapBytes() + indexes.usedBytes());
@@ -251,7 +251,7 @@ final class BrokerComponents {
 
     private SendSpool newSendSpool(CloseStack resources) throws IOException {
         DeliveryMemory deliveries = new DeliveryMemory(pool);
-        deps.replicas().setDeliveryMemory(deliveries);
+        deps.replicas().context().setDeliveryMemory(deliveries);
         WorkerPool worker = resources.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_TASKS));
         SendSpool spool = resources.add(new SendSpool(
                 deliveries,
@@ -275,7 +275,7 @@ final class BrokerComponents {
     private long objectBytes() {
         return definitionBytes()
                 + clients.clientHeapBytes()
-                + deps.replicas().indexMemory().usedBytes();
+                + deps.replicas().context().indexMemory.usedBytes();
     }
 
     private long poolBytes() {
@@ -298,7 +298,7 @@ final class BrokerComponents {
                         peers,
                         deps.clock(),
                         deps.randomness(),
-                        deps.replicas().totals()::evictionCause),
+                        deps.replicas().context().totals::evictionCause),
                 faultHandler);
     }
 
@@ -314,12 +314,14 @@ final class BrokerComponents {
     }
 
     DeletedQueueLog deletedQueues() {
-        return deps.replicas().outcomes().deletedQueues();
+        return deps.replicas().context().outcomes.deletedQueues();
     }
 
     private UnroutableLog newUnroutableLog() {
         UnroutableLog log = new UnroutableLog(
-                deps.store()::image, deps.clock(), deps.replicas().outcomes().sampleStore());
+                deps.store()::image,
+                deps.clock(),
+                deps.replicas().context().outcomes.sampleStore());
         deps.store().addListener(log);
         return log;
     }
@@ -385,7 +387,7 @@ final class BrokerComponents {
                 deps.diskStallDetector()::isStalled,
                 diskMonitor::freeBytes,
                 diskMonitor::limitBytes,
-                deps.replicas().budget()::bytes,
+                deps.replicas().context().memoryBudget::bytes,
                 deps.journal()::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), vhosts::queueDeclareCount);
         deps.store().addListener(churn);

@@ -116,8 +116,8 @@ final class Node {
                 (exchange, message, isReturned) -> {},
                 pool);
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loop, dice, publishing));
-        replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);
-        replicas.setDeliveryMemory(new DeliveryMemory(pool));
+        replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);
+        replicas.context().setDeliveryMemory(new DeliveryMemory(pool));
         moves = new MessageMoveManager(
                 name, store, scheduler, vhosts, pool, newThread(500, () -> {}), (queue, move) -> {});
         vhost = vhosts.find(Cluster.VHOST);

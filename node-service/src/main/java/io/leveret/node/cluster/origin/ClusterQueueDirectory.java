@@ -17,6 +17,7 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.context.NodeNumbers;
+import io.leveret.node.cluster.replication.context.ReplicaContext.Origins;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -48,7 +49,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
 
     private static final long READY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final OriginContext context;
+    final OriginContext context;
     final RemoteQueueService remoteService;
     private final LeaderQueryClient queries;
     private final ConcurrentHashMap<QueueName, ClusterQueue> queues = new ConcurrentHashMap<>();
@@ -63,7 +64,8 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         transport.addListener(new LinkListener());
         transport.register(PeerServiceId.QUEUE_CLIENTS, remoteService);
         transport.addListener(remoteService);
-        deps.replicas().setOrigins(this::dispatchToOrigin, queries.usageQueries(), queries.claimQueries());
+        Origins origins = new Origins(this::dispatchToOrigin, queries.usageQueries(), queries.claimQueries());
+        deps.replicas().context().setOrigins(origins);
         store.addEarlyListener(this::addNewQueues);
         store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();
@@ -222,15 +224,5 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue != null) {
             queue.dispatchToOrigin(caller, message);
         }
-    }
-
-    int localNodeNumber() {
-        return context.localNodeNumber();
-    }
-
-    /** Returns the name of the node with this number, or null if the number is not in the metadata. */
-    @Nullable
-    NodeName nameOf(int number) {
-        return context.nodeName(number);
     }
 }

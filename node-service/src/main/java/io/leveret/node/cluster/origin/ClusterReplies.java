@@ -42,7 +42,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private static final long QUERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LocalReplies localReplies;
-    private final ClusterQueueDirectory directory;
+    private final OriginContext context;
     private final PeerTransport transport;
     private final PeerRequests requests;
     private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pending = new ConcurrentHashMap<>();
@@ -58,9 +58,9 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
 
     private ClusterReplies(
             ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness random) {
-        this.directory = directory;
+        this.context = directory.context;
         this.transport = transport;
-        this.localReplies = new LocalReplies(random, directory::localNodeNumber);
+        this.localReplies = new LocalReplies(random, context::localNodeNumber);
         this.requests = PeerRequests.register(
                 transport,
                 PeerServiceId.REPLY_CHANNELS,
@@ -84,7 +84,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     }
 
     private boolean isLocal(ReplyAddress address) {
-        return address.node() == directory.localNodeNumber();
+        return address.node() == context.localNodeNumber();
     }
 
     @Override
@@ -93,7 +93,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             localReplies.deliver(publisher, number, to, message);
             return;
         }
-        NodeName node = directory.nameOf(to.node());
+        NodeName node = context.nodeName(to.node());
         PeerLink link = node == null ? null : transport.link(node);
         if (link == null) {
             publisher.onPublishResult(number, true);
@@ -168,7 +168,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     @Override
     public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         int bytes = in.remaining();
-        ReplyConsumer consumer = localReplies.find(RemoteFrame.readReplyAddress(directory.localNodeNumber(), in));
+        ReplyConsumer consumer = localReplies.find(RemoteFrame.readReplyAddress(context.localNodeNumber(), in));
         if (consumer == null) {
             link.release(trafficClass, bytes);
             return;
@@ -185,7 +185,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         if (isLocal(address)) {
             return localReplies.isOpen(address);
         }
-        @Nullable NodeName node = directory.nameOf(address.node());
+        @Nullable NodeName node = context.nodeName(address.node());
         return node == null
                 ? CompletableFuture.completedFuture(false)
                 : requests.request(node, RemoteFrame.replyChannelQuery(address), QUERY_TIMEOUT_NANOS)
@@ -194,7 +194,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     }
 
     private ByteBuffer handleIsOpenQuery(ByteBuffer request) {
-        boolean isOpen = localReplies.find(RemoteFrame.readReplyAddress(directory.localNodeNumber(), request)) != null;
+        boolean isOpen = localReplies.find(RemoteFrame.readReplyAddress(context.localNodeNumber(), request)) != null;
         return ByteBuffer.allocate(1).put((byte) (isOpen ? 1 : 0)).flip();
     }
 }

@@ -253,7 +253,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
             if (message instanceof OriginMessage.Publish publish) {
                 ByteBuffer header = ByteBuffer.wrap(publish.message().header());
                 byte[] body = publish.message().body();
-                if (context.replicas.mayShareBody(publish.message())) {
+                if (context.replicas.context().mayShareBody(publish.message())) {
                     out.sendShared(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
                 } else {
                     out.send(

@@ -192,7 +192,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
     private void deliver(PeerLink link, int credit, SerialExecutor target, Runnable task) {
         link.executor().runOn(target, () -> {
             target.run(task);
-            DeliveryMemory memory = context.replicas.deliveryMemory();
+            DeliveryMemory memory = context.replicas.context().deliveryMemory();
             if (memory.isBacklogFull()) {
                 memory.whenBacklogHasCapacity(
                         () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, credit)));

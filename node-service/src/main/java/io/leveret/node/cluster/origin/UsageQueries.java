@@ -64,7 +64,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
             LongFunction<@Nullable LocalUsage> localUsage) {
         this.store = context.store;
         this.clock = context.clock;
-        this.graceNanos = context.replicas.autoDeleteGraceNanos();
+        this.graceNanos = context.replicas.context().settings.autoDeleteGraceNanos();
         this.executor = executor;
         this.requests = requests;
         this.localUsage = localUsage;

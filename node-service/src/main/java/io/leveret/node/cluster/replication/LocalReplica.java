@@ -324,7 +324,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     void moveLeadershipTo(NodeName target, long epoch) {
         int node = components.context().nodeNumbers().number(target);
         long nowNanos = components.context().clock.nanoTime();
-        runInBatch(epoch, current -> successorSelector.startMoveTo(current.driver().plannedMove(), node, nowNanos));
+        runInBatch(
+                epoch, current -> successorSelector.startMoveTo(current.driver().plannedMove(), node, nowNanos));
     }
 
     /** Returns whether the node is stopping and the leadership has not moved yet. May be called from any thread. */
@@ -394,12 +395,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         components.endOfBatchTask().schedule();
     }
 
-    /** Called when a link to the node opens. */
-    void onLinkUp(PeerLink link, int node) {
-        useLink(link, node);
-    }
-
-    private boolean useLink(PeerLink link, int node) {
+    /** Called when a link to the node opens or delivers a message. Returns false if a newer link has replaced it. */
+    boolean useLink(PeerLink link, int node) {
         return components.links().bindIfNewer(link, node, this::onPeerDisconnected, this::onPeerConnected);
     }
 

@@ -3,12 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
-import io.leveret.node.broker.discard.OutcomeRegistry;
-import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueUnavailableException;
-import io.leveret.node.broker.queue.core.DeliveryMemory;
-import io.leveret.node.broker.queue.core.KeyMemory;
-import io.leveret.node.broker.queue.core.MemoryBudget;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -19,21 +14,13 @@ import io.leveret.node.cluster.metadata.ReplicaRetentionPolicy;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.StoredMetadata;
-import io.leveret.node.cluster.replication.context.ClaimSource;
-import io.leveret.node.cluster.replication.context.DeadLetterSinkFactory;
-import io.leveret.node.cluster.replication.context.IndexMemory;
-import io.leveret.node.cluster.replication.context.LeaderTotals;
-import io.leveret.node.cluster.replication.context.OriginSink;
 import io.leveret.node.cluster.replication.context.ProposalBatcher;
-import io.leveret.node.cluster.replication.context.RecoveredMessageCounts;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.context.ReplicationSettings;
-import io.leveret.node.cluster.replication.context.UsageSource;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.leader.Leadership;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
 import io.leveret.node.cluster.replication.storage.CorruptReplicas;
-import io.leveret.node.cluster.replication.storage.DeliveredIdsFile;
 import io.leveret.node.cluster.replication.storage.ReplicaLoop;
 import io.leveret.node.cluster.replication.storage.StoredReplicas;
 import io.leveret.node.journal.Journal;
@@ -171,11 +158,6 @@ public final class LocalReplicas {
         return new ReplicaRetentionPolicy(image, store.localNode(), store.storeId());
     }
 
-    /** Returns the number of messages that {@link #recover} found in each replica. */
-    public RecoveredMessageCounts recoveredCounts() {
-        return context.recoveredCounts;
-    }
-
     /** Proposes to mark this node as up. The stage completes once that change is applied and the node is serving. */
     public CompletionStage<Void> start() {
         context.requireCollaborators();
@@ -200,31 +182,9 @@ public final class LocalReplicas {
                         context.settings.tickNanos());
     }
 
-    /** Must be called once, before {@link #start}. */
-    public void setOrigins(OriginSink sink, UsageSource usage, ClaimSource claims) {
-        context.setOrigins(new ReplicaContext.Origins(sink, usage, claims));
-    }
-
-    /** Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. */
-    public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
-        context.setDeadLetterSinkFactory(factory);
-    }
-
-    /** Sets the memory pool for deliveries. Must be called once, before {@link #start}. */
-    public void setDeliveryMemory(DeliveryMemory memory) {
-        context.setDeliveryMemory(memory);
-    }
-
-    public DeliveryMemory deliveryMemory() {
-        return context.deliveryMemory();
-    }
-
-    public IndexMemory indexMemory() {
-        return context.indexMemory;
-    }
-
-    public KeyMemory keyMemory() {
-        return context.keyMemory;
+    /** Returns what all replicas share. Its collaborators must be set before {@link #start}. */
+    public ReplicaContext context() {
+        return context;
     }
 
     /** Returns the local replica of a queue, or null. May be called from any thread. */
@@ -232,24 +192,9 @@ public final class LocalReplicas {
         return replicas.find(incarnation);
     }
 
-    /** See {@link ReplicationSettings#autoDeleteGraceNanos}. */
-    public long autoDeleteGraceNanos() {
-        return context.settings.autoDeleteGraceNanos();
-    }
-
-    /** Returns the memory budget for the message bodies of all queues. */
-    public MemoryBudget budget() {
-        return context.memoryBudget;
-    }
-
     /** Pauses backfills during a memory or disk alarm, or resumes them. May be called from any thread. */
     public void setBackfillPaused(boolean isPaused) {
         context.syncScheduler.setBackfillPaused(isPaused);
-    }
-
-    /** Returns whether a peer link may send the message's body once for all its target queues. Thread-safe. */
-    public boolean mayShareBody(Message message) {
-        return context.mayShareBody(message);
     }
 
     // ---- metadata
@@ -351,10 +296,6 @@ public final class LocalReplicas {
         }
     }
 
-    public DeliveredIdsFile deliveredIdsFile() {
-        return context.deliveredIdsFile;
-    }
-
     private void awaitMoves(long deadline, Runnable beforeLeaving, CompletableFuture<Void> departed) {
         boolean isMoving = replicas.all().stream().anyMatch(LocalReplica::isHandingOver);
         long remainingNanos = deadline - context.clock.nanoTime();
@@ -425,15 +366,6 @@ public final class LocalReplicas {
                         .filter(future -> !future.isCompletedExceptionally())
                         .map(CompletableFuture::join)
                         .toList());
-    }
-
-    /** Returns the cumulative counters of all local leaders. May be called from any thread. */
-    public LeaderTotals totals() {
-        return context.totals;
-    }
-
-    public OutcomeRegistry outcomes() {
-        return context.outcomes;
     }
 
     private @Nullable LocalReplica find(QueueName name) {

@@ -108,7 +108,7 @@ final class ReplicationService implements PeerService, PeerListener {
         if (node != NodeNumbers.UNKNOWN) {
             replicas.all()
                     .forEach(replica ->
-                            link.executor().handOver(replica.executor(), () -> replica.onLinkUp(link, node)));
+                            link.executor().handOver(replica.executor(), () -> replica.useLink(link, node)));
         }
     }
 

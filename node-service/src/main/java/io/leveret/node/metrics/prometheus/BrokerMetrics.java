@@ -55,7 +55,7 @@ public final class BrokerMetrics {
             BridgeManager bridges,
             ReplicationLinks links,
             UnroutableLog unroutable) {
-        this.outcomeMetrics = new OutcomeMetrics(replicas.outcomes(), unroutable);
+        this.outcomeMetrics = new OutcomeMetrics(replicas.context().outcomes, unroutable);
         this.standbyMetrics = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
         this.localStats = localStats;
@@ -118,7 +118,7 @@ public final class BrokerMetrics {
     void write(Scrape scrape, MetricSelection selection, MetricsWriter out) {
         nodeMetrics.write(scrape, out);
         new ClientMetrics(clients.totals()).write(scrape, out);
-        new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
+        new QueueMetrics(clients.totals(), replicas.context().totals).write(scrape, out);
         outcomeMetrics.write(scrape, selection, out);
         mirrorMetrics.write(scrape, out);
         bridges.write(selection, out);

@@ -94,19 +94,19 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 .counter(
                         "leveret_messages_merged_total",
                         "Messages that came back from abandoned replicas",
-                        replicas.totals().merged())
+                        replicas.context().totals.merged())
                 .counter(
                         "leveret_messages_deduplicated_total",
                         "Publishes that were confirmed and dropped, because the queue already had their key",
-                        replicas.totals().duplicates())
+                        replicas.context().totals.duplicates())
                 .counter(
                         "leveret_deduplication_keys_evicted_total",
                         "Deduplication keys that were forgotten early, because of x-cache-size or the memory limit",
-                        replicas.keyMemory().earlyEvictions())
+                        replicas.context().keyMemory.earlyEvictions())
                 .gauge(
                         "leveret_deduplication_keys_bytes",
                         "Memory that the deduplication keys of this node's replicas use",
-                        replicas.keyMemory().usedBytes());
+                        replicas.context().keyMemory.usedBytes());
         out.labelled(
                         EnumSet.complementOf(EnumSet.of(Promotion.Kind.NONE)),
                         kind -> Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)))
@@ -119,7 +119,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 .counter(
                         "leveret_mirror_evictions_total",
                         "Times that this node evicted the lagging mirrors on a node",
-                        replicas.totals()::evictions);
+                        replicas.context().totals::evictions);
     }
 
     private static void writeQueues(Scrape scrape, MetricsWriter.Section out) {

@@ -119,8 +119,8 @@ final class ClusterBroker implements AutoCloseable {
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, ReplicationSettings.defaults(), NodeRole.BROKER));
             replicas.recover();
-            replicas.setDeliveryMemory(QueueFixtures.deliveryMemory());
-            replicas.setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
+            replicas.context().setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.context().setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
             ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);

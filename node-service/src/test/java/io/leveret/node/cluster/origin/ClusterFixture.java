@@ -222,8 +222,8 @@ final class ClusterFixture implements AutoCloseable {
                             BatchLimits.DEFAULT),
                     NodeRole.BROKER));
             replicas.recover();
-            replicas.setDeliveryMemory(QueueFixtures.deliveryMemory());
-            replicas.setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
+            replicas.context().setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.context().setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store,
                     replicas,
@@ -249,7 +249,7 @@ final class ClusterFixture implements AutoCloseable {
                     pool);
             VirtualHosts vhosts =
                     new VirtualHosts(new VhostServices(store, directory, loop(0), new SecureRandomness(), publishing));
-            replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
+            replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
             mqtt = new MqttService(
                     new MqttContext(
                             store, replicas, vhosts, pool, loops, clock, new SecureRandomness(), willGrace.toMillis()),

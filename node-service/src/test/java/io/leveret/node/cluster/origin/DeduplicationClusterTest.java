@@ -60,7 +60,7 @@ class DeduplicationClusterTest {
             cluster.start("b");
             publish(cluster, "b", 1, 120);
             assertThat(cluster.held("b", "q")).isEqualTo(20);
-            assertThat(cluster.node("b").replicas.totals().duplicates()).isEqualTo(110);
+            assertThat(cluster.node("b").replicas.context().totals.duplicates()).isEqualTo(110);
         }
     }
 
@@ -76,9 +76,9 @@ class DeduplicationClusterTest {
 
             await().until(() -> {
                 publish(cluster, "b", 1, 1);
-                return cluster.node("a").replicas.totals().duplicates() > 0;
+                return cluster.node("a").replicas.context().totals.duplicates() > 0;
             });
-            await().until(() -> cluster.node("b").replicas.keyMemory().usedBytes() > 0);
+            await().until(() -> cluster.node("b").replicas.context().keyMemory.usedBytes() > 0);
         }
     }
 

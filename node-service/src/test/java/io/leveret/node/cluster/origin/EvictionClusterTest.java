@@ -78,8 +78,8 @@ class EvictionClusterTest {
         cluster.node("b").freeze();
         publishAndAwait(publisher);
         cluster.awaitInSync("q", "a", "c");
-        await().until(() -> cluster.node("a").replicas.totals().evictions(new NodeName("b")) > 0);
-        assertThat(cluster.node("a").replicas.totals().evictions(new NodeName("c")))
+        await().until(() -> cluster.node("a").replicas.context().totals.evictions(new NodeName("b")) > 0);
+        assertThat(cluster.node("a").replicas.context().totals.evictions(new NodeName("c")))
                 .isZero();
     }
 

@@ -334,8 +334,9 @@ class MirroredQueueClusterTest {
             }
             awaitConfirmed(publisher, 10_000);
             awaitConfirmed(other, 2_000);
-            await().untilAsserted(() ->
-                    assertThat(cluster.node("a").replicas.budget().bytes()).isLessThan(2 << 20));
+            await().untilAsserted(() -> assertThat(
+                            cluster.node("a").replicas.context().memoryBudget.bytes())
+                    .isLessThan(2 << 20));
             TestSubscriber some = cluster.node("a").subscriber("q", 1).start(1000);
             await().until(() -> some.deliveries.size() == 1000);
             some.settle(1, 1000, Settlement.ACK);
@@ -397,7 +398,8 @@ class MirroredQueueClusterTest {
                 publisher.publish(500, filler, true);
                 awaitConfirmed(publisher, round * 500L);
             }
-            await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
+            await().until(() ->
+                    cluster.node("a").replicas.context().memoryBudget.bytes() < 1 << 20);
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
             assertThat(corruptBodies(directory.resolve("a"), filler)).isPositive();
             cluster.kill("b");
@@ -420,7 +422,8 @@ class MirroredQueueClusterTest {
                 publisher.publish(500, filler, true);
                 awaitConfirmed(publisher, round * 500L);
             }
-            await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
+            await().until(() ->
+                    cluster.node("a").replicas.context().memoryBudget.bytes() < 1 << 20);
             // Wait until the log files are reclaimed, so that the corrupt records no longer move.
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
             int corrupt = corruptBodies(directory.resolve("a"), filler);
@@ -442,7 +445,8 @@ class MirroredQueueClusterTest {
                 publisher.publish(500, filler, true);
                 awaitConfirmed(publisher, round * 500L);
             }
-            await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
+            await().until(() ->
+                    cluster.node("a").replicas.context().memoryBudget.bytes() < 1 << 20);
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
             assertThat(corruptBodies(directory.resolve("a"), filler)).isPositive();
 

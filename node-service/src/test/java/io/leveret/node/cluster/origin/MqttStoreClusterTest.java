@@ -194,7 +194,7 @@ class MqttStoreClusterTest {
         start(NEVER);
         Client client = new Client("b", "sensor").opened();
         client.retain("live", "1").join();
-        IndexMemory memory = cluster.node("a").replicas.indexMemory();
+        IndexMemory memory = cluster.node("a").replicas.context().indexMemory;
         memory.shareHeapWith(() -> Long.MAX_VALUE);
         List<Message> saved = IntStream.range(0, 8_000)
                 .mapToObj(i -> Client.message("t." + i, "saved"))

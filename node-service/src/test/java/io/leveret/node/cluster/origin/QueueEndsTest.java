@@ -130,7 +130,7 @@ class QueueEndsTest {
             delete(cluster);
             cluster.metadata.apply(new ClusterCommand.NodeDown(new NodeName("a"), 1));
 
-            OutcomeRegistry outcomes = cluster.node("a").replicas.outcomes();
+            OutcomeRegistry outcomes = cluster.node("a").replicas.context().outcomes;
             await().untilAsserted(() -> {
                 assertThat(outcomes.total(MessageOutcome.QUEUE_DELETED)).isEqualTo(5);
                 assertThat(outcomes.total(MessageOutcome.QUEUE_LOST)).isEqualTo(5);
@@ -138,7 +138,7 @@ class QueueEndsTest {
                         .map(item -> item.cause().describe())
                         .containsExactly("queue property durable = false");
             });
-            assertThat(cluster.node("b").replicas.outcomes().total(MessageOutcome.QUEUE_DELETED))
+            assertThat(cluster.node("b").replicas.context().outcomes.total(MessageOutcome.QUEUE_DELETED))
                     .isZero();
         }
     }

@@ -28,7 +28,9 @@ public final class ReplicaContext {
     public final MetadataStore store;
     public final Journal journal;
     public final NodeClock clock;
+    /** Limits the message bodies of all queues. */
     public final MemoryBudget memoryBudget;
+
     public final ProposalBatcher proposals;
     public final ReplicationSettings settings;
     public final BodyFetcher bodyFetcher;
