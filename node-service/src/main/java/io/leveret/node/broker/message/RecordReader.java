@@ -52,6 +52,11 @@ public final class RecordReader {
         this(bytes, 0, bytes.length);
     }
 
+    /** Reads the remaining bytes of a heap buffer, without copying them or moving its position. */
+    public static RecordReader of(ByteBuffer buffer) {
+        return new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
+    }
+
     /** Reads the output of {@link RecordWriter#finishWithChecksum}. Throws {@link CodecException} on a mismatch. */
     public static RecordReader ofChecksummed(byte[] checksummed) {
         int length = checksummed.length - Integer.BYTES;

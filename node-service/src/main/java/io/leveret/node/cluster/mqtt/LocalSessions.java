@@ -6,6 +6,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.MqttQueues;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.SessionRecord;
@@ -142,7 +143,7 @@ final class LocalSessions {
                 if (!(response instanceof PeerResponse.Success success)) {
                     mayBeRecorded = wasSent || !(response instanceof PeerResponse.NotSent);
                     retry(attempt, () -> sendOpen(request, attempt + 1));
-                } else if (!RequestSender.readerOf(success.payload()).getFlag()) {
+                } else if (!RecordReader.of(success.payload()).getFlag()) {
                     opened.completeExceptionally(new BrokerException(
                             BrokerException.Kind.RESOURCE_ERROR,
                             "queue " + MqttQueues.sessions(vhost)

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.mqtt;
 
+import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -84,7 +85,7 @@ final class OwnerEviction {
 
     private void onResponse(PeerResponse response, long elapsedNanos) {
         if (response instanceof PeerResponse.Success success) {
-            result.complete(Closure.read(RequestSender.readerOf(success.payload())));
+            result.complete(Closure.read(RecordReader.of(success.payload())));
             return;
         }
         // A refusal means that the connection is still closing.

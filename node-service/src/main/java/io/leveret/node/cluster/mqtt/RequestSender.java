@@ -40,7 +40,7 @@ final class RequestSender {
                 transport,
                 PeerServiceId.MQTT,
                 context.loops().all().get(0),
-                (peer, request) -> handler.apply(MqttRequest.read(readerOf(request))));
+                (peer, request) -> handler.apply(MqttRequest.read(RecordReader.of(request))));
     }
 
     CompletionStage<PeerResponse> sendToLeader(QueueName queue, MqttRequest request, SerialExecutor executor) {
@@ -73,9 +73,5 @@ final class RequestSender {
         RecordWriter out = new RecordWriter();
         writer.accept(out);
         return out.view();
-    }
-
-    static RecordReader readerOf(ByteBuffer buffer) {
-        return new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
     }
 }

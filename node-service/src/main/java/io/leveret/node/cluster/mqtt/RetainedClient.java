@@ -128,7 +128,7 @@ final class RetainedClient {
                 onFailure();
                 return;
             }
-            RecordReader in = RequestSender.readerOf(success.payload());
+            RecordReader in = RecordReader.of(success.payload());
             int requiredBytes = in.getInt();
             if (requiredBytes == 0) {
                 result.complete(RetainedScanner.decodePage(in));

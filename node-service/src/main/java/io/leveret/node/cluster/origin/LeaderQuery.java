@@ -229,8 +229,8 @@ sealed interface LeaderQuery<T> {
             out.putLong(encodeTime(response.headTimestamp())).putLong(response.consumersKeepUp() ? 1 : 0);
             out.putInt(response.consumers().size());
             for (ConsumerStatistics consumer : response.consumers()) {
-                writeString(out, consumer.consumerId());
-                writeString(out, consumer.consumerTag());
+                RemoteFrame.writeString(out, consumer.consumerId().getBytes(StandardCharsets.UTF_8));
+                RemoteFrame.writeString(out, consumer.consumerTag().getBytes(StandardCharsets.UTF_8));
                 out.put((byte) ((consumer.isNoAck() ? 1 : 0)
                         | (consumer.isExclusive() ? 2 : 0)
                         | (consumer.isActive() ? 4 : 0)));
@@ -294,11 +294,6 @@ sealed interface LeaderQuery<T> {
                     in.hasRemaining() ? decodeTime(in.getLong()) : null,
                     in.hasRemaining() ? readRetries(in) : Retries.NONE,
                     null);
-        }
-
-        private static void writeString(ByteBuffer out, String text) {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            out.putShort((short) bytes.length).put(bytes);
         }
     }
 }

@@ -249,7 +249,7 @@ final class RemoteFrame {
         return ByteBuffer.allocate(HEAD_BYTES + payloadBytes).put(type).putLong(sessionId);
     }
 
-    private static ByteBuffer writeString(ByteBuffer out, byte[] text) {
+    static ByteBuffer writeString(ByteBuffer out, byte[] text) {
         return out.putShort((short) text.length).put(text);
     }
 

@@ -176,7 +176,7 @@ public final class QueueCopyDispatcher {
         return peerRequests
                 .request(node, out.view(), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS + 1))
                 .thenApply(response -> response instanceof PeerResponse.Success success
-                        ? reader(success.payload()).getList(QueueCopyCodec::readResponse)
+                        ? RecordReader.of(success.payload()).getList(QueueCopyCodec::readResponse)
                         : Collections.<QueueCopyResponse>nCopies(
                                 requests.size(),
                                 new QueueCopyResponse.Refused("no response from its leader on " + node)))
@@ -184,7 +184,7 @@ public final class QueueCopyDispatcher {
     }
 
     private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer message) {
-        RecordReader in = reader(message);
+        RecordReader in = RecordReader.of(message);
         boolean includeMessages = in.getFlag();
         List<EpochRequest> requests = in.getList(
                 entry -> new EpochRequest(entry.getVarint(), entry.getVarint(), QueueCopyCodec.readRequest(entry)));
@@ -193,9 +193,5 @@ public final class QueueCopyDispatcher {
             out.putList(responses, QueueCopyCodec::write);
             return out.view();
         });
-    }
-
-    private static RecordReader reader(ByteBuffer payload) {
-        return new RecordReader(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining());
     }
 }

@@ -79,8 +79,7 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     private static ReplicaMessage decode(ByteBuffer in, byte @Nullable [] sharedBody) {
-        return ReplicaMessageCodec.decode(
-                new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(sharedBody));
+        return ReplicaMessageCodec.decode(RecordReader.of(in).withTrailer(sharedBody));
     }
 
     /** Returns a frame's flow-control credit, or withholds it while the journal is congested to throttle leaders. */
@@ -107,8 +106,8 @@ final class ReplicationService implements PeerService, PeerListener {
         int node = context.nodeNumbers().number(link.peer());
         if (node != NodeNumbers.UNKNOWN) {
             replicas.all()
-                    .forEach(replica ->
-                            link.executor().handOver(replica.executor(), () -> replica.useLink(link, node)));
+                    .forEach(
+                            replica -> link.executor().handOver(replica.executor(), () -> replica.useLink(link, node)));
         }
     }
 

@@ -122,8 +122,7 @@ public final class OriginMessageCodec {
 
     /** @param sharedBody the body of a publish, if the link transferred it separately from the frame */
     public static OriginMessage decode(ByteBuffer buffer, byte @Nullable [] sharedBody) {
-        RecordReader in = new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
-                .withTrailer(sharedBody);
+        RecordReader in = RecordReader.of(buffer).withTrailer(sharedBody);
         int type = in.getByte();
         ChannelKey channel = new ChannelKey(in.getInt(), in.getVarint(), in.getVarint());
         OriginMessage message = switch (type) {

@@ -246,8 +246,7 @@ public final class ReplicaRecordCodec {
     public static ReplicaRecord decode(ByteBuffer buffer) {
         if (buffer.hasArray()) {
             // Decode in place, since copying a large record could cause an OutOfMemoryError if -Xmx was lowered.
-            RecordReader in =
-                    new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
+            RecordReader in = RecordReader.of(buffer);
             buffer.position(buffer.limit());
             return decode(in);
         }

@@ -5,7 +5,9 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
 import io.leveret.node.cluster.replication.core.MetadataProposals;
 import io.leveret.node.cluster.replication.core.MirrorSession;
+import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.function.Consumer;
 
 /**
  * Converts a queue leader's proposals into metadata commands. Proposals about unknown nodes are dropped. Owned by the
@@ -29,26 +31,16 @@ public final class LeaderProposals implements MetadataProposals {
 
     @Override
     public void proposeJoin(MirrorSession session, long epoch, long version) {
-        NodeName node = context.nodeNumbers().name(session.node());
-        if (node != null) {
-            context.proposals.handOver(
-                    executor,
-                    () -> context.proposals.join(new ClusterCommand.Join.Step(
-                            incarnation,
-                            node,
-                            epoch,
-                            version,
-                            session.id().boot(),
-                            session.id().generation())));
-        }
+        ReplicaMessage.SessionId id = session.id();
+        propose(
+                session.node(),
+                name -> context.proposals.join(
+                        new ClusterCommand.Join.Step(incarnation, name, epoch, version, id.boot(), id.generation())));
     }
 
     @Override
     public void proposeShrink(int node, long epoch) {
-        NodeName name = context.nodeNumbers().name(node);
-        if (name != null) {
-            context.proposals.handOver(executor, () -> context.proposals.shrink(incarnation, name, epoch));
-        }
+        propose(node, name -> context.proposals.shrink(incarnation, name, epoch));
     }
 
     @Override
@@ -59,17 +51,18 @@ public final class LeaderProposals implements MetadataProposals {
 
     @Override
     public void proposeMove(int node, long epoch, long version) {
-        NodeName name = context.nodeNumbers().name(node);
-        if (name != null) {
-            context.proposals.handOver(executor, () -> context.proposals.move(incarnation, name, epoch, version));
-        }
+        propose(node, name -> context.proposals.move(incarnation, name, epoch, version));
     }
 
     @Override
     public void proposeMergeDone(int node, long epoch, long version) {
+        propose(node, name -> context.proposals.mergeDone(incarnation, name, epoch, version));
+    }
+
+    private void propose(int node, Consumer<NodeName> proposal) {
         NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposals.handOver(executor, () -> context.proposals.mergeDone(incarnation, name, epoch, version));
+            context.proposals.handOver(executor, () -> proposal.accept(name));
         }
     }
 }
