@@ -8,16 +8,10 @@ import org.jspecify.annotations.Nullable;
  * @param deliveryCount the number of requeues, as in the header {@code x-delivery-count}
  * @param dueAtMillis the wall-clock time at which a retrying or delayed message is due, otherwise null
  * @param isRedelivered whether its next delivery will be marked as redelivered
- * @param acceptedAtMillis about when the queue accepted it, or null if that is unknown
  * @param isDeadLetter whether it is unacked because it waits for its dead-letter targets
  */
 public record MessageStatus(
-        State state,
-        long deliveryCount,
-        @Nullable Long dueAtMillis,
-        boolean isRedelivered,
-        @Nullable Long acceptedAtMillis,
-        boolean isDeadLetter) {
+        State state, long deliveryCount, @Nullable Long dueAtMillis, boolean isRedelivered, boolean isDeadLetter) {
 
     public enum State {
         READY,

@@ -28,10 +28,6 @@ final class ConsumerRegistry {
 
     private boolean isSingleActive;
 
-    ConsumerRegistry(boolean isSingleActive) {
-        this.isSingleActive = isSingleActive;
-    }
-
     DeliveryScheduler scheduler() {
         return scheduler;
     }

@@ -38,7 +38,7 @@ final class LeaderComponents {
         remover = new MessageRemover(deps, readySet, deadLetters, ledger, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
         retries = new RetryScheduler(deps, readySet, deadLetters, deliveryCounter, scheduleTurn);
-        consumers = new ConsumerRegistry(settings.isSingleActive());
+        consumers = new ConsumerRegistry();
         expiry = new QueueExpiry(deps, consumers);
         flow = new FlowObserver(deps, consumers, counters);
         settlements = new SettlementHandler(retries, settleBatch, deadLetters, deliveryCounter, counters, flow);

@@ -310,7 +310,6 @@ public final class QueueLeader {
                 Math.max(0, components.deliveryCounter.count(id.epoch(), id.index())),
                 dueAtMillis,
                 readySet.isRedelivered(message),
-                state.acceptedAtMillis(id),
                 live.isDeadLetter(id));
     }
 

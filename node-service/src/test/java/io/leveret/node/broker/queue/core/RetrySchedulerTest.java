@@ -215,7 +215,7 @@ class RetrySchedulerTest {
         failOnce("a");
         queue.loop.advanceMillis(10);
         failOnce("b");
-        MessageStatus waiting = new MessageStatus(MessageStatus.State.RETRYING, 1, start + 100, true, null, false);
+        MessageStatus waiting = new MessageStatus(MessageStatus.State.RETRYING, 1, start + 100, true, false);
         assertThat(query(() -> queue.leader.status(FIRST))).isEqualTo(waiting);
         assertThat(query(queue.leader::statistics).retries())
                 .isEqualTo(new QueueStatistics.Retries(2, 2, start + 100, start + 110));
