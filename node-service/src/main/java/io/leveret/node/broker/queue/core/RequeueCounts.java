@@ -9,7 +9,6 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.RequeueStateCodec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,66 +17,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link RequeueState} of each requeued message of a queue. Stored in blocks of 64 consecutive ids, which take 16 to
- * 20 bytes per message, plus about 110 per block. Deterministic. Owned by the queue's executor.
+ * The {@link RequeueState} of each requeued message and pending dead letter of a queue. A backlog with equal states takes
+ * a third of a byte per id: see {@link RequeueBlock}. Deterministic. Owned by the queue's executor.
  */
 final class RequeueCounts {
-    private static final int BLOCK_IDS = Long.SIZE;
+    /** An encoded run does not cross a multiple of this. */
+    private static final int MAX_ENCODED_RUN = 64;
 
     /** The blocks by their first id. None is empty. */
-    private final TreeMap<MessageId, Block> blocks = new TreeMap<>();
+    private final TreeMap<MessageId, RequeueBlock> blocks = new TreeMap<>();
 
     private boolean hasDueTimes;
 
     /** The block that was found last, and its key. Saves the lookup for consecutive ids. */
-    private @Nullable Block cachedBlock;
+    private @Nullable RequeueBlock cachedBlock;
 
     private MessageId cachedKey = MessageId.ZERO;
-
-    private static final class Block {
-        /** Has a bit for each id with a state. */
-        long mask;
-
-        /** The count and the due time for each bit of the mask, and up to a quarter of spare capacity. */
-        long[] values = {};
-
-        int offset(int bit) {
-            return 2 * Long.bitCount(mask & ((1L << bit) - 1));
-        }
-
-        boolean has(int bit) {
-            return (mask & 1L << bit) != 0;
-        }
-
-        RequeueState get(int bit) {
-            return RequeueStateCodec.decode(values[offset(bit)], values[offset(bit) + 1]);
-        }
-
-        void set(int bit, RequeueState state) {
-            int offset = offset(bit);
-            if (!has(bit)) {
-                int used = 2 * Long.bitCount(mask);
-                if (used == values.length) {
-                    values = Arrays.copyOf(values, Math.min(2 * BLOCK_IDS, used + 2 + used / 8 * 2));
-                }
-                System.arraycopy(values, offset, values, offset + 2, used - offset);
-                mask |= 1L << bit;
-            }
-            values[offset] = state.count();
-            values[offset + 1] = RequeueStateCodec.encodeTime(state);
-        }
-
-        void retain(long retained) {
-            long[] newValues = new long[2 * Long.bitCount(retained)];
-            int offset = 0;
-            for (long rest = retained; rest != 0; rest &= rest - 1) {
-                System.arraycopy(values, offset(Long.numberOfTrailingZeros(rest)), newValues, offset, 2);
-                offset += 2;
-            }
-            mask = retained;
-            values = newValues;
-        }
-    }
 
     @FunctionalInterface
     interface Visitor {
@@ -85,11 +40,11 @@ final class RequeueCounts {
     }
 
     private static MessageId blockId(long epoch, long index) {
-        return new MessageId(epoch, index - bit(index));
+        return new MessageId(epoch, index - slot(index));
     }
 
-    private static int bit(long index) {
-        return (int) (index & (BLOCK_IDS - 1));
+    private static int slot(long index) {
+        return (int) (index & (RequeueBlock.SLOTS - 1));
     }
 
     boolean isEmpty() {
@@ -101,8 +56,8 @@ final class RequeueCounts {
         return hasDueTimes;
     }
 
-    private @Nullable Block findBlock(long epoch, long index) {
-        if (cachedBlock == null || cachedKey.epoch() != epoch || cachedKey.index() != index - bit(index)) {
+    private @Nullable RequeueBlock findBlock(long epoch, long index) {
+        if (cachedBlock == null || cachedKey.epoch() != epoch || cachedKey.index() != index - slot(index)) {
             cachedKey = blockId(epoch, index);
             cachedBlock = blocks.get(cachedKey);
         }
@@ -110,17 +65,17 @@ final class RequeueCounts {
     }
 
     RequeueState get(long epoch, long index) {
-        Block block = blocks.isEmpty() ? null : findBlock(epoch, index);
-        return block != null && block.has(bit(index)) ? block.get(bit(index)) : RequeueState.NONE;
+        RequeueBlock block = blocks.isEmpty() ? null : findBlock(epoch, index);
+        return block == null ? RequeueState.NONE : block.get(slot(index));
     }
 
     void set(long epoch, long index, RequeueState state) {
-        Block block = findBlock(epoch, index);
+        RequeueBlock block = findBlock(epoch, index);
         if (block == null) {
-            block = new Block();
+            block = new RequeueBlock();
             blocks.put(blockId(epoch, index), block);
         }
-        block.set(bit(index), state);
+        block.set(slot(index), state);
         hasDueTimes |= RequeueStateCodec.encodeTime(state) != RequeueState.NOT_DELAYED;
     }
 
@@ -135,9 +90,8 @@ final class RequeueCounts {
     /** Visits the messages in id order. The visitor may replace the state of the current one. */
     void forEach(Visitor visitor) {
         blocks.forEach((first, block) -> {
-            for (long rest = block.mask; rest != 0; rest &= rest - 1) {
-                int bit = Long.numberOfTrailingZeros(rest);
-                visitor.visit(first.epoch(), first.index() + bit, block.get(bit));
+            for (int slot = block.nextSlot(0); slot >= 0; slot = block.nextSlot(slot + 1)) {
+                visitor.visit(first.epoch(), first.index() + slot, block.get(slot));
             }
         });
     }
@@ -160,71 +114,73 @@ final class RequeueCounts {
 
     /** Removes the states of those ids in from..to (inclusive) that are not in the queue. */
     void removeAbsent(MessageId from, MessageId to, LiveMessages live) {
-        Iterator<Map.Entry<MessageId, Block>> entries = blocks.subMap(
+        Iterator<Map.Entry<MessageId, RequeueBlock>> entries = blocks.subMap(
                         blockId(from.epoch(), from.index()), true, to, true)
                 .entrySet()
                 .iterator();
         while (entries.hasNext()) {
-            Map.Entry<MessageId, Block> entry = entries.next();
+            Map.Entry<MessageId, RequeueBlock> entry = entries.next();
             MessageId first = entry.getKey();
-            Block block = entry.getValue();
-            long retained = block.mask;
-            for (long rest = block.mask; rest != 0; rest &= rest - 1) {
-                MessageId id = new MessageId(first.epoch(), first.index() + Long.numberOfTrailingZeros(rest));
-                if (id.compareTo(from) >= 0 && id.compareTo(to) <= 0 && !live.contains(id)) {
-                    retained &= ~Long.lowestOneBit(rest);
+            RequeueBlock block = entry.getValue();
+            int slot = block.nextSlot(first.compareTo(from) < 0 ? slot(from.index()) : 0);
+            for (; slot >= 0; slot = block.nextSlot(slot + 1)) {
+                MessageId id = new MessageId(first.epoch(), first.index() + slot);
+                if (id.compareTo(to) > 0) {
+                    break;
+                } else if (!live.contains(id)) {
+                    block.clear(slot);
                 }
             }
-            if (retained == 0) {
+            if (block.isEmpty()) {
                 entries.remove();
                 cachedBlock = null;
-            } else if (retained != block.mask) {
-                block.retain(retained);
+            } else {
+                block.trim();
             }
         }
     }
 
     RequeueCounts copy() {
         RequeueCounts copy = new RequeueCounts();
-        blocks.forEach((first, block) -> {
-            Block blockCopy = new Block();
-            blockCopy.mask = block.mask;
-            blockCopy.values = block.values.clone();
-            copy.blocks.put(first, blockCopy);
-        });
+        blocks.forEach((first, block) -> copy.blocks.put(first, block.copy()));
         copy.hasDueTimes = hasDueTimes;
         return copy;
     }
 
-    /** Writes runs of consecutive ids that have the same state. A run lies within one block. */
+    /** Writes runs of consecutive ids that have the same state. May be called from any thread if nothing changes. */
     void write(RecordWriter out, boolean withDueTimes) {
-        out.putVarint(blocks.values().stream()
-                .mapToLong(block -> Long.bitCount(runStarts(block)))
-                .sum());
-        blocks.forEach((first, block) -> {
-            long starts = runStarts(block);
-            for (long rest = starts; rest != 0; rest &= rest - 1) {
-                int bit = Long.numberOfTrailingZeros(rest);
-                RequeueState state = block.get(bit);
-                out.putId(new MessageId(first.epoch(), first.index() + bit));
-                out.putVarint(Long.numberOfTrailingZeros(~((block.mask & ~starts) >>> bit >>> 1)));
-                out.putVarint(state.count());
-                if (withDueTimes) {
-                    out.putVarint(RequeueStateCodec.encodeTime(state));
-                }
+        long[] runCount = {0};
+        forEachRun((first, length, state) -> runCount[0]++);
+        out.putVarint(runCount[0]);
+        forEachRun((first, length, state) -> {
+            out.putId(first);
+            out.putVarint(length - 1);
+            out.putVarint(state.count());
+            if (withDueTimes) {
+                out.putVarint(RequeueStateCodec.encodeTime(state));
             }
         });
     }
 
-    private static long runStarts(Block block) {
-        long starts = 0;
-        for (long rest = block.mask; rest != 0; rest &= rest - 1) {
-            int bit = Long.numberOfTrailingZeros(rest);
-            if (bit == 0 || !block.has(bit - 1) || !block.get(bit - 1).equals(block.get(bit))) {
-                starts |= 1L << bit;
+    @FunctionalInterface
+    private interface RunVisitor {
+        void visit(MessageId first, int length, RequeueState state);
+    }
+
+    private void forEachRun(RunVisitor visitor) {
+        blocks.forEach((first, block) -> {
+            int end;
+            for (int slot = block.nextSlot(0); slot >= 0; slot = block.nextSlot(end)) {
+                RequeueState state = block.get(slot);
+                end = slot + 1;
+                while (end % MAX_ENCODED_RUN != 0
+                        && block.nextSlot(end) == end
+                        && block.get(end).equals(state)) {
+                    end++;
+                }
+                visitor.visit(new MessageId(first.epoch(), first.index() + slot), end - slot, state);
             }
-        }
-        return starts;
+        });
     }
 
     static RequeueCounts read(RecordReader in, boolean withDueTimes) {
@@ -232,7 +188,7 @@ final class RequeueCounts {
         for (int remaining = in.getCount(); remaining > 0; remaining--) {
             MessageId first = in.getId();
             int extraIds = in.getInt();
-            if (extraIds >= BLOCK_IDS) {
+            if (extraIds >= MAX_ENCODED_RUN) {
                 throw new CodecException("a run of requeue counts that is too long");
             }
             RequeueState state =
