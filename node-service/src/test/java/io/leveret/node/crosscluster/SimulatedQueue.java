@@ -86,6 +86,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                                     state.queue(),
                                     serving,
                                     core::append,
+                                    () -> {},
                                     this::read,
                                     QueueFixtures.deliveryMemory(),
                                     store -> new ManualForwarder(

@@ -148,6 +148,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                                 state.queue(),
                                 serving,
                                 event -> append(core, event),
+                                () -> {},
                                 this,
                                 QueueFixtures.deliveryMemory(),
                                 node.cluster.deadLetters == null

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.deadletter;
 
+import io.leveret.node.broker.message.IdQueue;
 import io.leveret.node.broker.message.MessageId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,10 @@ final class DeadLetterBacklog {
 
     void add(MessageId id) {
         newIds.add(id);
+    }
+
+    long newCount() {
+        return newIds.size();
     }
 
     /** Returns the next dead letter, alternating between new and parked ones. {@link #onLoaded} must follow. */

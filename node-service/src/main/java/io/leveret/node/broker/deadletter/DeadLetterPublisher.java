@@ -113,6 +113,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     }
 
     @Override
+    public long newCount() {
+        return backlog.newCount();
+    }
+
+    @Override
     public void sendWaiting() {
         loader.load();
         scheduleTickIfBusy();

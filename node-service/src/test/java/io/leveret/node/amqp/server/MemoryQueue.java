@@ -92,6 +92,7 @@ public final class MemoryQueue implements QueueHandle {
                             state.apply(event, id, removed -> {});
                             return id;
                         },
+                        () -> executor.execute(this::commit),
                         (requests, bodyCallback) -> {
                             throw new IllegalStateException("bodies stay in memory");
                         },
@@ -101,6 +102,11 @@ public final class MemoryQueue implements QueueHandle {
                         QueueFixtures.unknownInheritance(MessageId.ZERO),
                         end),
                 QueueSettings.of(definition.arguments(), Map.of()));
+    }
+
+    private void commit() {
+        MessageId end = new MessageId(1, index);
+        leader.onCommitted(end, end, end);
     }
 
     @Override

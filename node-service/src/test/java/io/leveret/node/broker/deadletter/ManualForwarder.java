@@ -46,6 +46,11 @@ public final class ManualForwarder implements DeadLetterForwarder {
     }
 
     @Override
+    public long newCount() {
+        return backlog.newCount();
+    }
+
+    @Override
     public void sendWaiting() {
         loader.load();
     }

@@ -11,6 +11,9 @@ public interface DeadLetterForwarder {
     /** Adds a pending dead letter. It is not sent before the next {@link #sendWaiting}. */
     void add(MessageId id);
 
+    /** Returns the number of added dead letters that have had no attempt. */
+    long newCount();
+
     /** Sends a bounded number of dead letters. Called in each turn in which messages may leave the queue. */
     void sendWaiting();
 

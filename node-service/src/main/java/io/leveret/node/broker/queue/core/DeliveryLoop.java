@@ -38,6 +38,8 @@ final class DeliveryLoop {
     private final SettleBatch settleBatch;
     private final PendingDeadLetters deadLetters;
     private final MessageRemover remover;
+    private final RemovalWindow removalWindow;
+    private final Runnable requestCommit;
     private final RetryScheduler retries;
     private final ConsumerRegistry consumers;
     private final QueueCounters counters;
@@ -65,6 +67,8 @@ final class DeliveryLoop {
         settleBatch = components.settleBatch;
         deadLetters = components.deadLetters;
         remover = components.remover;
+        removalWindow = components.removalWindow;
+        requestCommit = deps.requestCommit();
         retries = components.retries;
         consumers = components.consumers;
         counters = components.counters;
@@ -118,7 +122,7 @@ final class DeliveryLoop {
                 return false;
             }
             long countBefore = readySet.count();
-            remover.expire(credit == 0 ? 0 : Long.MAX_VALUE);
+            remover.expireForRoom(credit == 0 ? 0 : Long.MAX_VALUE);
             mayExpireMore = readySet.count() < countBefore;
             if (mayExpireMore) {
                 scheduleTurn();
@@ -152,7 +156,7 @@ final class DeliveryLoop {
             runTurn(); // waiting consumers take precedence
         }
         pendingGets.add(new PendingGet(subscription, result));
-        if (serving.allows(Operation.GET)) {
+        if (serving.allows(Operation.GET) && !remover.isDropping()) {
             serveGets();
         }
         scheduleTurn();
@@ -216,17 +220,19 @@ final class DeliveryLoop {
         gate.startTurn();
         if (serving.allows(Operation.EXPIRE)) {
             boolean hasMoreWork = retries.releaseDue();
-            hasMoreWork |= remover.expire();
-            hasMoreWork |= deliver();
-            // Delivery stops at an expired message, so continue with the messages behind it.
-            hasMoreWork |= readySet.hasFirst() && remover.isHeadExpired();
-            hasMoreWork |= removeUndelivered(hasMoreWork);
+            boolean hasMoreToRemove = remover.expire() || remover.resumeDropping();
+            if (!remover.isDropping()) {
+                hasMoreWork |= deliver();
+                // Delivery stops at an expired message, so continue with the messages behind it.
+                hasMoreToRemove |= readySet.hasFirst() && remover.isHeadExpired();
+                hasMoreToRemove |= removeUndelivered(hasMoreWork || hasMoreToRemove);
+            }
             if (serving.allows(Operation.DEAD_LETTER)) {
                 deadLetters.sendWaiting();
             }
             gate.endTurn();
             // Never reset the flag here: a subscriber may have set it during the deliveries above.
-            if (hasMoreWork) {
+            if (hasMoreWork || (hasMoreToRemove && remover.allowance() > 0)) {
                 isTurnRequested = true;
             }
         }
@@ -234,6 +240,9 @@ final class DeliveryLoop {
         deliveryCounter.flush();
         settleBatch.flush();
         deadLetters.onLogged(settleBatch.lastEventId());
+        if (removalWindow.hasNewRemovals()) {
+            requestCommit.run();
+        }
         for (int i = 0; i < subscriptionsToFlush.size(); i++) {
             subscriptionsToFlush.get(i).flush();
         }

@@ -14,6 +14,7 @@ final class LeaderComponents {
     final SettleBatch settleBatch;
     final DeliveryCounter deliveryCounter;
     final PendingDeadLetters deadLetters;
+    final RemovalWindow removalWindow;
     final MessageRemover remover;
     final RetryScheduler retries;
     final ConsumerRegistry consumers;
@@ -35,7 +36,8 @@ final class LeaderComponents {
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
         deadLetters = new PendingDeadLetters(deps, readySet, settleBatch, deliveryCounter, settings, scheduleTurn);
         deadLetters.resumeAll();
-        remover = new MessageRemover(deps, readySet, deadLetters, ledger, settings, scheduleTurn);
+        removalWindow = new RemovalWindow(deps.limits().removalsPerTurn(), live);
+        remover = new MessageRemover(deps, readySet, deadLetters, ledger, removalWindow, settings, scheduleTurn);
         remover.markAttempted(lastInherited.epoch(), lastInherited.index());
         retries = new RetryScheduler(deps, readySet, deadLetters, deliveryCounter, scheduleTurn);
         consumers = new ConsumerRegistry();

@@ -17,11 +17,13 @@ import java.util.List;
  * leader; mirrors receive the Settled event.
  *
  * <p>A newly published message does not expire before the leader has tried to deliver it, so a message with a TTL of 0
- * can still be delivered. Methods with a {@code credit} treat that many ready messages as already delivered.
+ * can still be delivered. The {@link RemovalWindow} limits each call. Methods with a {@code credit} treat that many ready messages as already delivered.
  */
 final class MessageRemover {
     /** How long a new message with a positive TTL may wait for its first delivery attempt after its deadline. */
     private static final long GRACE_MILLIS = 1_000;
+
+    private static final long NOT_DROPPING = -1;
 
     private final NodeClock clock;
     private final BatchLimits limits;
@@ -31,11 +33,15 @@ final class MessageRemover {
     private final PendingDeadLetters deadLetters;
     private final MessageLedger ledger;
     private final WakeupTimer timer;
+    private final RemovalWindow window;
     /** The messages up to this id have had a delivery attempt. */
     private final MessageCursor lastAttempted = new MessageCursor();
 
     /** The newest message with a TTL of 0. Those up to it wait for their delivery attempt without a time limit. */
     private MessageId lastImmediate = MessageId.ZERO;
+
+    /** The credit with which an unfinished {@link #dropHead} began, or {@link #NOT_DROPPING}. */
+    private long droppingCredit = NOT_DROPPING;
 
     private QueueSettings settings;
 
@@ -44,6 +50,7 @@ final class MessageRemover {
             ReadySet readySet,
             PendingDeadLetters deadLetters,
             MessageLedger ledger,
+            RemovalWindow window,
             QueueSettings settings,
             Runnable scheduleTurn) {
         this.clock = deps.clock();
@@ -53,6 +60,7 @@ final class MessageRemover {
 
         this.deadLetters = deadLetters;
         this.ledger = ledger;
+        this.window = window;
         this.settings = settings;
         this.timer = new WakeupTimer(deps.executor(), clock, scheduleTurn);
     }
@@ -87,6 +95,7 @@ final class MessageRemover {
     }
 
     void onPublished(MessageId id, long deadline) {
+        window.onPublished();
         if (deadline != LiveMessage.NEVER && deadline <= clock.currentTimeMillis()) {
             lastImmediate = id;
         }
@@ -110,29 +119,49 @@ final class MessageRemover {
 
     /**
      * Removes expired messages from the head or, in a delay queue, from anywhere. Keeps new messages that have had no
-     * delivery attempt. Returns true if it stopped at the limit per turn.
+     * delivery attempt. Returns true if it stopped at the allowance.
      */
     boolean expire() {
-        return settings.isDelayQueue() ? expireDue() == limits.removalsPerTurn() : expire(Long.MAX_VALUE);
+        return settings.isDelayQueue() ? expireDue() : expire(Long.MAX_VALUE);
     }
 
     /** Also removes new messages from the head, unless consumers have credit for them. */
     boolean expire(long credit) {
-        int remaining = limits.removalsPerTurn();
-        while (remaining > 0 && !settings.isDelayQueue() && readySet.hasFirst() && isHeadExpired(credit)) {
-            removeHead(QueueEvent.Reason.EXPIRED);
-            remaining--;
-        }
-        return remaining == 0;
+        return expire(credit, allowance());
     }
 
-    private int expireDue() {
-        List<MessageId> due = readySet.deadlineScanner().findDue(clock.currentTimeMillis(), limits.removalsPerTurn());
-        for (MessageId id : due) {
-            readySet.take(id.epoch(), id.index());
-            deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED);
+    /** Ignores the window, because a publish that needs the room would otherwise be refused. */
+    void expireForRoom(long credit) {
+        expire(credit, limits.removalsPerTurn());
+    }
+
+    private boolean expire(long credit, int remaining) {
+        while (!settings.isDelayQueue() && readySet.hasFirst() && isHeadExpired(credit)) {
+            if (remaining-- == 0) {
+                return true;
+            }
+            removeHead(QueueEvent.Reason.EXPIRED);
         }
-        return due.size();
+        return false;
+    }
+
+    private boolean expireDue() {
+        int allowance = allowance();
+        if (allowance == 0) {
+            return true;
+        }
+        List<MessageId> due = readySet.deadlineScanner().findDue(clock.currentTimeMillis(), allowance);
+        due.forEach(id -> remove(id, QueueEvent.Reason.EXPIRED));
+        return due.size() == allowance;
+    }
+
+    /**
+     * Returns how many messages may be removed now. A turn follows when that is no longer 0. A delay queue delivers
+     * nothing, so its due messages can stay where they are until the forwarder is ready for them.
+     */
+    int allowance() {
+        long room = settings.isDelayQueue() ? window.size() - deadLetters.newCount() : Long.MAX_VALUE;
+        return (int) Math.max(0, Math.min(window.allowance(), room));
     }
 
     /** Whether the head message has expired, and only waits for its removal. It must not be delivered. */
@@ -176,51 +205,67 @@ final class MessageRemover {
                 : readySet.slice(credit, 0).skippedBytes();
     }
 
-    /** Drops the oldest messages behind those for which consumers have credit. Returns true if it stopped at the limit. */
+    /** Drops head messages while the queue is too long. Returns true if it stopped at the allowance. */
+    boolean dropHead(long credit) {
+        boolean isUnfinished = settings.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && isTooLong(credit)
+                && (credit > 0 && readySet.queuedCount() == readySet.count() ? dropBehind(credit) : dropFirst(credit));
+        droppingCredit = isUnfinished ? credit : NOT_DROPPING;
+        return isUnfinished;
+    }
+
+    /** Whether a {@link #dropHead} is unfinished. Nothing must be delivered, because the head may be due to be dropped. */
+    boolean isDropping() {
+        return droppingCredit != NOT_DROPPING;
+    }
+
+    /** Continues an unfinished {@link #dropHead}. Credit that consumers have gained since then saves no message. */
+    boolean resumeDropping() {
+        return isDropping() && dropHead(droppingCredit);
+    }
+
+    /** Drops the oldest messages behind those for which consumers have credit. */
     private boolean dropBehind(long credit) {
-        ReadySet.Slice slice = readySet.slice(credit, limits.removalsPerTurn());
+        int allowance = allowance();
+        ReadySet.Slice slice = readySet.slice(credit, allowance);
         for (MessageId id : slice.ids()) {
             if (settings.allows(readySet.count() - credit, readySet.bytes() - slice.skippedBytes())) {
                 return false;
             }
-            readySet.take(id.epoch(), id.index());
-            deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
+            remove(id, QueueEvent.Reason.OVERFLOW);
         }
-        return !slice.ids().isEmpty();
+        return slice.ids().size() == allowance && isTooLong(credit);
     }
 
-    /** Drops head messages while the queue is too long. Returns true if it stopped at the removal limit. */
-    boolean dropHead(long credit) {
-        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || !isTooLong(credit)) {
-            return false;
-        } else if (credit > 0 && readySet.queuedCount() == readySet.count()) {
-            return dropBehind(credit);
+    private boolean dropFirst(long credit) {
+        for (int remaining = allowance(); isTooLong(credit) && readySet.queuedCount() > 0; remaining--) {
+            if (remaining == 0) {
+                return true;
+            }
+            MessageId retrying = readySet.takeRetryingBeforeFirst();
+            if (retrying != null) {
+                onTaken(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
+            } else if (readySet.hasFirst()) {
+                removeHead(QueueEvent.Reason.OVERFLOW);
+            }
         }
-        int remaining = limits.removalsPerTurn();
-        while (remaining > 0 && isTooLong(credit) && dropOldest()) {
-
-            remaining--;
-        }
-        return remaining == 0;
-    }
-
-    /** Drops the first ready message, or an older retrying one. Returns false if there is neither. */
-    private boolean dropOldest() {
-        MessageId retrying = readySet.takeRetryingBeforeFirst();
-        if (retrying != null) {
-            deadLetters.add(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
-        } else if (readySet.hasFirst()) {
-            removeHead(QueueEvent.Reason.OVERFLOW);
-        } else {
-            return false;
-        }
-        return true;
+        return false;
     }
 
     private void removeHead(QueueEvent.Reason reason) {
         long epoch = readySet.first().epoch;
         long index = readySet.first().index;
         readySet.takeFirst();
+        onTaken(epoch, index, reason);
+    }
+
+    private void remove(MessageId id, QueueEvent.Reason reason) {
+        readySet.take(id.epoch(), id.index());
+        onTaken(id.epoch(), id.index(), reason);
+    }
+
+    private void onTaken(long epoch, long index, QueueEvent.Reason reason) {
+        window.onRemoved();
         deadLetters.add(epoch, index, reason);
     }
 
@@ -232,7 +277,9 @@ final class MessageRemover {
     }
 
     void scheduleExpiry(long credit) {
-        if (settings.isDelayQueue()) {
+        if (allowance() == 0) {
+            return;
+        } else if (settings.isDelayQueue()) {
             timer.scheduleAt(readySet.deadlineScanner().earliestDeadline(clock.currentTimeMillis()));
         } else if (readySet.hasFirst()) {
             timer.scheduleAt(headExpiresAt(credit));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * length limits ignore them. The state is part of the replicated {@link RequeueState}, from which each leader resumes.
  *
  * <pre>
- * unacked ─► pending ─targets confirm─► Settled(dead-lettered) ─committed─► targets drop the id
+ * unacked ─► pending ─on disk─► forwarded ─targets confirm─► Settled(dead-lettered) ─on disk─► targets drop the id
  * </pre>
  *
  * Owned by the queue's executor. Has no object per message.
@@ -38,6 +38,7 @@ final class PendingDeadLetters implements DeadLetterStore {
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>(0);
     private QueueSettings settings;
     private @Nullable DeadLetterForwarder forwarder;
+    private @Nullable DeadLetterGate gate;
 
     /** Whether the forwarder lacks restored ids. A passive queue never sends, so they would pile up there. */
     private boolean hasUnlisted;
@@ -112,8 +113,15 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     private void enqueue(long epoch, long index) {
         if (live.setDeadLetter(epoch, index, true)) {
-            forwarder().add(new MessageId(epoch, index));
+            gate().add(new MessageId(epoch, index));
         }
+    }
+
+    private DeadLetterGate gate() {
+        if (gate == null) {
+            gate = new DeadLetterGate();
+        }
+        return gate;
     }
 
     private DeadLetterForwarder forwarder() {
@@ -160,8 +168,7 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     /** Turns a dead letter into an unacked message, for a move. Returns false if it is absent or in flight. */
     boolean take(MessageId id) {
-        return forwarder != null
-                && !forwarder.inFlight().contains(id)
+        return (forwarder == null || !forwarder.inFlight().contains(id))
                 && live.setDeadLetter(id.epoch(), id.index(), false);
     }
 
@@ -175,6 +182,11 @@ final class PendingDeadLetters implements DeadLetterStore {
         return forwarder != null && forwarder.isBlocked(id);
     }
 
+    /** Returns the number of dead letters that have had no attempt. */
+    long newCount() {
+        return (gate == null ? 0 : gate.size()) + (forwarder == null ? 0 : forwarder.newCount());
+    }
+
     boolean hasInFlight() {
         return forwarder != null && !forwarder.inFlight().isEmpty();
     }
@@ -185,7 +197,7 @@ final class PendingDeadLetters implements DeadLetterStore {
             state.requeueCounts().forEach((epoch, index, stored) -> {
                 MessageId id = new MessageId(epoch, index);
                 if (live.isDeadLetter(id)) {
-                    forwarder().add(id);
+                    gate().add(id);
                 }
             });
         }
@@ -251,18 +263,24 @@ final class PendingDeadLetters implements DeadLetterStore {
         return deps.limits();
     }
 
-    /** Called when the removals of all forwarded dead letters are in the log, which now ends at the given event. */
+    /** Called when all deaths are in the log, and the removals of all forwarded dead letters, up to the given event. */
     void onLogged(MessageId event) {
+        if (gate != null && gate.onLogged()) {
+            deps.requestCommit().run();
+        }
         if (!settlingIds.isEmpty()) {
             uncommittedSettles.add(new UncommittedSettle(event, settlingIds.build()));
         }
     }
 
     /**
-     * Called when the log is committed up to {@code commitPoint}. Reports to the target queues which dead letters have
-     * permanently left this queue, so that they can discard their deduplication ids.
+     * Called when the log is on disk up to {@code commitPoint}. Forwards the dead letters that waited for that, and
+     * tells the target queues which ones have permanently left, so that they can discard their deduplication ids.
      */
     void onCommitted(MessageId commitPoint, MessageId logEnd) {
+        if (gate != null && gate.onDurable(commitPoint, logEnd, forwarder()::add)) {
+            wakeUp();
+        }
         UncommittedSettle first = uncommittedSettles.peek();
         if (first == null || first.event().compareTo(commitPoint) > 0) {
             return;

@@ -359,7 +359,8 @@ public final class QueueLeader {
         executor.assertInExecutor();
         deadLetters.onCommitted(durable, logEnd);
         components.settlements.onCommitted(durable, logEnd);
-        if (gate.onCommitted(committed, durable)) {
+        boolean mayRemove = components.removalWindow.onCommitted(committed, logEnd);
+        if (gate.onCommitted(committed, durable) || mayRemove) {
             scheduleTurn();
         }
     }

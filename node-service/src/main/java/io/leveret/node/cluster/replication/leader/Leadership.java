@@ -113,6 +113,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 replica.state().queue(),
                 servingState,
                 this::appendToLog,
+                () -> replica.endOfBatchTask().schedule(),
                 (requests, callback) ->
                         disk.read(requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                 context.deliveryMemory(),

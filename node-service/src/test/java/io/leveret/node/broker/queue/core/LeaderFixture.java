@@ -50,6 +50,10 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     long index;
     long nextPosition = 1;
     long durable;
+
+    /** The last event that is committed at the leader's request, or -1 for all. */
+    long heldAt = -1;
+
     int reads;
     int consumersLeft;
     int expired;
@@ -98,6 +102,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
                         state,
                         serving,
                         this,
+                        () -> loop.execute(this::commitUnlessHeld),
                         this,
                         memory,
                         store -> sink.open(store),
@@ -115,6 +120,12 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     @Override
     public void onExpired() {
         expired++;
+    }
+
+    private void commitUnlessHeld() {
+        MessageId end = new MessageId(epoch, index);
+        MessageId point = heldAt < 0 ? end : new MessageId(epoch, heldAt);
+        leader.onCommitted(point, point, end);
     }
 
     /** Commits all events of the epoch up to this one. */

@@ -19,8 +19,8 @@ class RequeueCountsTest {
         Random random = new Random(7);
         RequeueCounts counts = new RequeueCounts();
         Map<MessageId, RequeueState> expected = new HashMap<>();
-        for (int round = 0; round < 500; round++) {
-            MessageId from = new MessageId(1 + random.nextInt(2), 1 + random.nextInt(300));
+        for (int round = 0; round < 2_000; round++) {
+            MessageId from = new MessageId(1 + random.nextInt(2), 900 + random.nextInt(300));
             MessageId to = new MessageId(from.epoch(), from.index() + random.nextInt(round % 5 == 0 ? 150 : 4));
             RequeueState state = new RequeueState(1 + random.nextInt(2), 1000 * random.nextInt(2));
             boolean isRemoval = random.nextInt(3) == 0;
