@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * auxiliary = flags(1) [epoch upTo sinceEpoch] [counts] keys [times]
- * flags     = 1 has a reservation and counts, 2 has due times and accept times, 4 has counts without a reservation
+ * flags     = 1 has a reservation and counts, 2 has due times and accept times, 4 has counts without a reservation,
+ *             8 has blocks instead of counts
  * counts    = count (id length−1 requeues [dueAtMillis])…
+ * blocks    = count (id bitmap count (requeues×1024+firstBit dueAtMillis)…)…
  * keys      = count (digest(16) id expiresAtMillis)…
  * times     = count (id millis)…
  * </pre>
@@ -21,6 +23,7 @@ public final class AuxiliaryState {
     private static final int HAS_RESERVATION = 1;
     private static final int HAS_TIMES = 2;
     private static final int HAS_COUNTS = 4;
+    private static final int HAS_BLOCKS = 8;
 
     final KeyWindow keys;
     final RequeueCounts requeueCounts;
@@ -31,6 +34,9 @@ public final class AuxiliaryState {
 
     /** Whether a leader has logged requeue states without a reservation, which older releases never do. */
     boolean hasUnreservedCounts;
+
+    /** Whether the counts are encoded as blocks, which older releases cannot decode. */
+    boolean usesBlocks;
 
     public AuxiliaryState() {
         this(null, new RequeueCounts(), new KeyWindow(), new AcceptTimes());
@@ -58,19 +64,22 @@ public final class AuxiliaryState {
         RequeueCounts counts = hasCounts() ? requeueCounts.copy() : new RequeueCounts();
         AuxiliaryState copy = new AuxiliaryState(reservation, counts, keys.copy(), acceptTimes.copy());
         copy.hasUnreservedCounts = hasUnreservedCounts;
+        copy.usesBlocks = usesBlocks;
         return copy;
     }
 
     public void write(RecordWriter out) {
         boolean hasTimes = (hasCounts() && requeueCounts.hasDueTimes()) || !acceptTimes.isEmpty();
-        int countsFlag = reservation != null ? HAS_RESERVATION : HAS_COUNTS;
+        int countsFlag = (reservation != null ? HAS_RESERVATION : HAS_COUNTS) | (usesBlocks ? HAS_BLOCKS : 0);
         out.putByte((hasCounts() ? countsFlag : 0) | (hasTimes ? HAS_TIMES : 0));
         if (reservation != null) {
             out.putVarint(reservation.epoch());
             out.putId(reservation.upTo());
             out.putVarint(reservation.sinceEpoch());
         }
-        if (hasCounts()) {
+        if (hasCounts() && usesBlocks) {
+            requeueCounts.writeBlocks(out);
+        } else if (hasCounts()) {
             requeueCounts.write(out, hasTimes);
         }
         keys.write(out);
@@ -81,17 +90,20 @@ public final class AuxiliaryState {
 
     public static AuxiliaryState read(RecordReader in) {
         int flags = in.getByte();
-        if ((flags & ~(HAS_RESERVATION | HAS_TIMES | HAS_COUNTS)) != 0) {
+        if ((flags & ~(HAS_RESERVATION | HAS_TIMES | HAS_COUNTS | HAS_BLOCKS)) != 0) {
             throw CodecException.unknown("unknown flags", flags);
         }
         boolean hasTimes = (flags & HAS_TIMES) != 0;
         Reservation reservation =
                 (flags & HAS_RESERVATION) != 0 ? new Reservation(in.getVarint(), in.getId(), in.getVarint()) : null;
+        boolean usesBlocks = (flags & HAS_BLOCKS) != 0;
+        RequeueCounts counts = new RequeueCounts();
+        if ((flags & (HAS_RESERVATION | HAS_COUNTS)) != 0) {
+            counts = usesBlocks ? RequeueCounts.readBlocks(in, hasTimes) : RequeueCounts.read(in, hasTimes);
+        }
         AuxiliaryState state = new AuxiliaryState(
-                reservation,
-                (flags & (HAS_RESERVATION | HAS_COUNTS)) == 0 ? new RequeueCounts() : RequeueCounts.read(in, hasTimes),
-                KeyWindow.read(in),
-                hasTimes ? AcceptTimes.read(in) : new AcceptTimes());
+                reservation, counts, KeyWindow.read(in), hasTimes ? AcceptTimes.read(in) : new AcceptTimes());
+        state.usesBlocks = usesBlocks;
         state.hasUnreservedCounts = (flags & HAS_COUNTS) != 0;
         return state;
     }

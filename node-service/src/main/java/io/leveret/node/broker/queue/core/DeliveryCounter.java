@@ -51,7 +51,13 @@ final class DeliveryCounter {
     void set(long epoch, long index, RequeueState requeues) {
         if (state.live().contains(new MessageId(epoch, index))) {
             state.requeueCounts().set(epoch, index, requeues);
-            changedIds.add(epoch, index);
+            onChanged(epoch, index);
+        }
+    }
+
+    private void onChanged(long epoch, long index) {
+        if (changedIds.add(epoch, index).rangeCount() >= SettleBatch.MAX_RANGES) {
+            flush();
         }
     }
 
@@ -59,7 +65,7 @@ final class DeliveryCounter {
     void setAlwaysReplicated(boolean isEnabled) {
         isAlwaysReplicated = isEnabled;
         if (isEnabled && state.reservation() == null && !state.auxiliary().hasUnreservedCounts) {
-            state.requeueCounts().forEach((epoch, index, requeues) -> changedIds.add(epoch, index));
+            state.requeueCounts().forEach((epoch, index, requeues) -> onChanged(epoch, index));
             flush();
         }
     }

@@ -1,5 +1,8 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.RequeueStateCodec;
 import java.util.Arrays;
@@ -46,13 +49,17 @@ final class RequeueBlock {
         return RequeueStateCodec.decode(runs[2 * run] >>> SLOT_BITS, runs[2 * run + 1]);
     }
 
+    private int firstSlot(int run) {
+        return (int) (runs[2 * run] & (SLOTS - 1));
+    }
+
     /** Returns the last run that starts at or before the slot, or -1. */
     private int findRun(int slot) {
         int low = 0;
         int high = runCount - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            if ((runs[2 * middle] & (SLOTS - 1)) <= slot) {
+            if (firstSlot(middle) <= slot) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -109,6 +116,29 @@ final class RequeueBlock {
             runs = trimmed.runs;
             runCount = trimmed.runCount;
         }
+    }
+
+    void write(RecordWriter out) {
+        out.putBytes(slots.toByteArray());
+        out.putVarint(runCount);
+        for (int i = 0; i < 2 * runCount; i++) {
+            out.putVarint(runs[i]);
+        }
+    }
+
+    static RequeueBlock read(RecordReader in) {
+        RequeueBlock block = new RequeueBlock(BitSet.valueOf(in.getBytes()));
+        block.runCount = in.getCount();
+        block.runs = new long[2 * block.runCount];
+        Arrays.setAll(block.runs, i -> in.getVarint());
+        boolean isValid = !block.isEmpty() && block.slots.length() <= SLOTS && block.findRun(block.nextSlot(0)) >= 0;
+        for (int run = 1; run < block.runCount; run++) {
+            isValid &= block.firstSlot(run - 1) < block.firstSlot(run);
+        }
+        if (!isValid) {
+            throw new CodecException("an invalid block of requeue states");
+        }
+        return block;
     }
 
     RequeueBlock copy() {

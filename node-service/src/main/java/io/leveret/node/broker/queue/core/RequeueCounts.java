@@ -147,6 +147,25 @@ final class RequeueCounts {
         return copy;
     }
 
+    /** Writes the blocks as they are. Scattered ids take a few bits each, instead of the ten bytes of {@link #write}. */
+    void writeBlocks(RecordWriter out) {
+        out.putVarint(blocks.size());
+        blocks.forEach((first, block) -> {
+            out.putId(first);
+            block.write(out);
+        });
+    }
+
+    static RequeueCounts readBlocks(RecordReader in, boolean hasDueTimes) {
+        RequeueCounts counts = new RequeueCounts();
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            MessageId first = in.getId();
+            counts.blocks.put(blockId(first.epoch(), first.index()), RequeueBlock.read(in));
+        }
+        counts.hasDueTimes = hasDueTimes;
+        return counts;
+    }
+
     /** Writes runs of consecutive ids that have the same state. May be called from any thread if nothing changes. */
     void write(RecordWriter out, boolean withDueTimes) {
         long[] runCount = {0};

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #MAX_RANGES} ranges. Owned by the queue's executor.
  */
 final class SettleBatch {
-    private static final int MAX_RANGES = 4096;
+    static final int MAX_RANGES = 4096;
     private static final MessageOutcome[] OUTCOMES = MessageOutcome.values();
 
     private final QueueLog log;

@@ -53,11 +53,11 @@ public final class ReplicaCheckpoint {
     private final boolean hasTransients;
     private final LiveSnapshot live;
     private final List<byte[]> tailChunks;
-    private final List<byte[]> auxiliaryChunks;
+    private final AuxiliaryState auxiliary;
 
     private ReplicaCheckpoint(ReplicaState state) {
-        AuxiliaryState auxiliary = state.queue().auxiliary();
-        auxiliaryChunks = auxiliary.isEmpty() ? List.of() : toChunks(auxiliary::write);
+        // A copy, because the encoded states of scattered dead letters are many times as large.
+        auxiliary = state.queue().auxiliary().copy();
         headerChunks = toChunks(out -> {
             out.putByte(auxiliary.isEmpty() ? VERSION : VERSION_WITH_AUXILIARY);
             out.putId(state.end());
@@ -116,7 +116,9 @@ public final class ReplicaCheckpoint {
             }
         });
         tailChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
-        auxiliaryChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
+        if (!auxiliary.isEmpty()) {
+            auxiliary.write(out);
+        }
         out.flush();
     }
 

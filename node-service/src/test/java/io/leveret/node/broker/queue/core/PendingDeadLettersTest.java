@@ -113,6 +113,23 @@ class PendingDeadLettersTest {
     }
 
     @Test
+    void deadLetterWaitsUntilItsPublishAndItsDeathAreOnDisk() {
+        StoredQueue target = declare("target", Map.of());
+        source.inside(() -> source.leader.setReplicatingDeadLetters(true));
+        source.heldAt = 0;
+        expire(List.of("a"), "target");
+        assertThat(pending()).isEqualTo(1);
+
+        source.commit(1);
+        elapse();
+        assertThat(target.messages).isEmpty();
+
+        source.commit(2);
+        elapse();
+        assertThat(bodies(target)).containsExactly("a");
+    }
+
+    @Test
     void leaderlessTargetBlocksNeitherDeliveriesNorOtherTargets() {
         StoredQueue down = declare("down", Map.of());
         StoredQueue up = declare("up", Map.of());

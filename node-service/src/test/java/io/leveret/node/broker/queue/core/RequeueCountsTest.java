@@ -39,8 +39,27 @@ class RequeueCountsTest {
             RequeueCounts.read(new RecordReader(out.toByteArray()), true)
                     .forEach((epoch, index, each) -> actual.put(new MessageId(epoch, index), each));
             assertThat(actual).isEqualTo(expected);
+
+            out.reset();
+            counts.writeBlocks(out);
+            actual.clear();
+            RequeueCounts.readBlocks(new RecordReader(out.toByteArray()), true)
+                    .forEach((epoch, index, each) -> actual.put(new MessageId(epoch, index), each));
+            assertThat(actual).isEqualTo(expected);
             assertThat(counts.get(to.epoch(), to.index())).isEqualTo(isRemoval ? RequeueState.NONE : state);
         }
+    }
+
+    @Test
+    void scatteredDeadLettersTakeLessThanAByteEach() {
+        RequeueCounts counts = new RequeueCounts();
+        for (int i = 0; i < 100_000; i++) {
+            counts.set(1, 3L * i, new RequeueState(21, RequeueState.Death.EXHAUSTED));
+            counts.set(1, 3L * i, new RequeueState(21, RequeueState.Death.DELIVERY_LIMIT));
+        }
+        RecordWriter out = new RecordWriter();
+        counts.writeBlocks(out);
+        assertThat(out.length()).isLessThan(50_000);
     }
 
     @Test
