@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * <pre>
  *             publish accept consume deliver credit get expire dead-letter idle restore copy compact delete auto-delete
- * UNOPENED    .       .      .       .       .      .   .      .           .    .       x    .       x      .
+ * UNOPENED    .       .      .       .       .      .   .      x           .    .       x    .       x      .
  * CLAIMS      .       .      .       x       .      x   x      x           .    .       .    .       .      .
  * INDEXING    .       .      .       .       .      .   .      .           .    x       .    x       .      .
  * NO_MAJORITY x       .      .       x       .      x   x      x           x    x       x    x       x      .
@@ -78,7 +78,7 @@ public final class ServingState {
         /** Release retries, and remove expired and overflowing messages. Deliveries and dead letters also need this. */
         EXPIRE(STOPPED | mask(Reason.CLAIMS)),
         /** Send dead letters to their targets. */
-        DEAD_LETTER(STOPPED | mask(Reason.CLAIMS)),
+        DEAD_LETTER(STOPPED | mask(Reason.UNOPENED, Reason.CLAIMS)),
         /** Count time without consumers or progress, for x-expires and diagnoses. The count restarts afterwards. */
         IDLE(STOPPED | mask(Reason.PAUSED)),
         /** Append messages from a backup. */

@@ -76,6 +76,7 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
                                 state.queue(),
                                 serving,
                                 core,
+                                () -> {},
                                 (requests, callback) -> {},
                                 QueueFixtures.deliveryMemory(),
                                 store -> new ManualForwarder(executor, store, (id, message, confirm) -> deadLetters++),

@@ -66,7 +66,7 @@ class LeaderDriverTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             serving         | ''
-            unopened        | copy
+            unopened        | dead-letter copy
             claims          | deliver get expire dead-letter
             no majority     | publish deliver get expire dead-letter idle copy
             paused          | deliver credit idle
