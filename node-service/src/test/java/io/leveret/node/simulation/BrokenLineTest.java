@@ -42,9 +42,8 @@ class BrokenLineTest {
             new Line(
                     "a checkpoint is without the tail",
                     CORE + "ReplicaCheckpoint.java",
-                    "out.putVarint(state.tailSize());\n"
-                            + "            state.tail().forEach(event -> writeEvent(out, event));",
-                    "out.putVarint(0);",
+                    "        state.tail().forEach(event -> tail.add(snapshot(event)));\n",
+                    "",
                     14),
             new Line(
                     "a checkpoint knows live transient messages",

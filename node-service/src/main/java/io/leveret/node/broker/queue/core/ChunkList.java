@@ -200,6 +200,11 @@ final class ChunkList {
         return chunk;
     }
 
+    /** Appends a chunk whose messages follow all others. */
+    void append(LiveChunk chunk) {
+        insertChunk(end, chunk);
+    }
+
     private static boolean hasCapacity(LiveChunk chunk, long index) {
         return chunk.count < LiveChunk.MAX_SLOTS && chunk.canStoreIndex(index);
     }

@@ -42,6 +42,9 @@ final class LiveChunk {
     private @Nullable Message @Nullable [] messages;
     /** Whether a {@link ChunkSnapshot} shares the arrays, so that they must be copied before the next write. */
     private boolean isShared;
+
+    /** The same for {@link #flags} alone, so that marking or removing a backlog does not duplicate all of it. */
+    private boolean areFlagsShared;
     /** Lower and upper bounds on the journal positions of the messages. */
     private long lowestPosition = Long.MAX_VALUE;
 
@@ -90,7 +93,7 @@ final class LiveChunk {
 
     /** Takes a copy-on-write snapshot in constant time. */
     ChunkSnapshot snapshot() {
-        isShared = true;
+        markShared();
         return new ChunkSnapshot(
                 epoch,
                 baseIndex,
@@ -103,6 +106,39 @@ final class LiveChunk {
                 priorities,
                 deadlines,
                 headerSizes);
+    }
+
+    /** Returns a chunk with the same messages, which shares the arrays until either is written. */
+    LiveChunk copyOnWrite() {
+        LiveChunk copy = new LiveChunk(epoch, baseIndex, 0);
+        copy.count = count;
+        copy.offsets = offsets;
+        copy.positions = positions;
+        copy.bodySizes = bodySizes;
+        copy.flags = flags;
+        copy.priorities = priorities;
+        copy.deadlines = deadlines;
+        copy.headerSizes = headerSizes;
+        copy.messages = messages == null ? null : messages.clone();
+        copy.lowestPosition = lowestPosition;
+        copy.highestPosition = highestPosition;
+        copy.earliestDeadline = earliestDeadline;
+        copy.recount();
+        copy.markShared();
+        markShared();
+        return copy;
+    }
+
+    private void markShared() {
+        isShared = true;
+        areFlagsShared = true;
+    }
+
+    private void copyFlagsIfShared() {
+        if (areFlagsShared) {
+            areFlagsShared = false;
+            flags = flags.clone();
+        }
     }
 
     /** Must be called before each write to an array that a {@link ChunkSnapshot} may share. */
@@ -193,12 +229,12 @@ final class LiveChunk {
     }
 
     void setFlag(int slot, int flag) {
-        copyIfShared();
+        copyFlagsIfShared();
         flags[slot] = (byte) (flags[slot] | flag);
     }
 
     void clearFlag(int slot, int flag) {
-        copyIfShared();
+        copyFlagsIfShared();
         flags[slot] = (byte) (flags[slot] & ~flag);
         if (isReady(slot)) {
             earliestDeadline = Math.min(earliestDeadline, deadline(slot));
@@ -370,7 +406,7 @@ final class LiveChunk {
 
     /** Marks the slot as removed and frees its content. */
     void clear(int slot) {
-        copyIfShared();
+        copyFlagsIfShared();
         setMessage(slot, null);
         flags[slot] = LiveMessage.REMOVED;
         if (slot == first) {
@@ -507,6 +543,7 @@ final class LiveChunk {
     /** Copies the arrays to new ones of the given length, so that they are no longer shared with a snapshot. */
     private void resize(int slots) {
         isShared = false;
+        areFlagsShared = false;
         offsets = Arrays.copyOf(offsets, slots);
         positions = Arrays.copyOf(positions, slots);
         bodySizes = Arrays.copyOf(bodySizes, slots);

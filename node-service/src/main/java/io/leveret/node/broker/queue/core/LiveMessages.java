@@ -227,7 +227,7 @@ public final class LiveMessages {
 
     /** Takes a copy-on-write snapshot, in time proportional to the number of chunks. */
     public LiveSnapshot snapshot() {
-        return new LiveSnapshot(chunks);
+        return new LiveSnapshot(List.of(), chunks);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.PublishId;
-import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ final class JournalRecordFilter {
     static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();
         IdRangeSet pagedOutIds = new IdRangeSet();
-        for (LiveMessage entry : event.removed) {
+        event.removed().forEach(entry -> {
             Message message = entry.message();
             PublishId publishId = message == null || entry.isPersistent() ? null : message.publishId();
             if (message == null && !entry.isPersistent() && entry.hasOrigin()) {
@@ -45,7 +44,7 @@ final class JournalRecordFilter {
                     publishes.add(new ReplicaRecord.SettledTransients.Publish(publishId, entry.id(), isResent));
                 }
             }
-        }
+        });
         if (!pagedOutIds.isEmpty()) {
             // Paged-out messages have no publish id in memory, so look it up in the dedupe tables.
             dedupe.forEachPublish(

@@ -7,16 +7,20 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.core.AuxiliaryState;
-import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.LiveSnapshot;
+import io.leveret.node.broker.queue.core.RemovedMessages;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +53,25 @@ public final class ReplicaCheckpoint {
     private final List<byte[]> headerChunks;
     private final IdRangeSet knownIds;
     private final List<byte[]> dedupeChunks;
-    private final long persistentCount;
     private final boolean hasTransients;
-    private final LiveSnapshot live;
-    private final List<byte[]> tailChunks;
+    private final Entries live;
+    private final List<EventSnapshot> tail = new ArrayList<>();
     private final AuxiliaryState auxiliary;
+
+    /** Messages that are serialized later, unless they are transient. */
+    private record Entries(long persistentCount, LiveSnapshot messages) {
+        void write(RecordWriter out) {
+            out.putVarint(persistentCount);
+            messages.forEach(entry -> {
+                if (entry.isPersistent()) {
+                    ReplicaRecordCodec.writeEntry(out, entry);
+                }
+            });
+        }
+    }
+
+    /** An uncommitted event, serialized up to the messages that it removed, if there are any. */
+    private record EventSnapshot(byte[] head, @Nullable Entries removed) {}
 
     private ReplicaCheckpoint(ReplicaState state) {
         // A copy, because the encoded states of scattered dead letters are many times as large.
@@ -68,13 +86,9 @@ public final class ReplicaCheckpoint {
         knownIds.removeAll(state.transientDuplicates());
         dedupeChunks = toChunks(state.dedupe()::write);
         LiveMessages messages = state.queue().live();
-        persistentCount = messages.persistentCount();
-        hasTransients = persistentCount < messages.count();
-        live = messages.snapshot();
-        tailChunks = toChunks(out -> {
-            out.putVarint(state.tailSize());
-            state.tail().forEach(event -> writeEvent(out, event));
-        });
+        hasTransients = messages.persistentCount() < messages.count();
+        live = new Entries(messages.persistentCount(), messages.snapshot());
+        state.tail().forEach(event -> tail.add(snapshot(event)));
     }
 
     /** Serializes the content immediately, into arrays of bounded size. */
@@ -95,9 +109,14 @@ public final class ReplicaCheckpoint {
         return new ReplicaCheckpoint(state);
     }
 
-    /** Returns the journal positions of the queued messages in [from, until). May be called from any thread. */
+    /**
+     * Returns the journal positions in [from, until) of the queued messages, and of those that an undo would restore.
+     * May be called from any thread.
+     */
     public long[] positionsIn(long from, long until) {
-        return live.positionsIn(from, until);
+        return Stream.concat(Stream.of(live), tail.stream().flatMap(event -> Stream.ofNullable(event.removed)))
+                .flatMapToLong(entries -> Arrays.stream(entries.messages.positionsIn(from, until)))
+                .toArray();
     }
 
     /**
@@ -109,13 +128,16 @@ public final class ReplicaCheckpoint {
         headerChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
         out.putRanges(durableKnownIds());
         dedupeChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
-        out.putVarint(persistentCount);
-        live.forEach(entry -> {
-            if (entry.isPersistent()) {
-                ReplicaRecordCodec.writeEntry(out, entry);
+        live.write(out);
+        out.putVarint(tail.size());
+        for (EventSnapshot event : tail) {
+            out.putRaw(event.head, 0, event.head.length);
+            if (event.removed == null) {
+                out.putVarint(0);
+            } else {
+                event.removed.write(out);
             }
-        });
-        tailChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
+        }
         if (!auxiliary.isEmpty()) {
             auxiliary.write(out);
         }
@@ -128,7 +150,7 @@ public final class ReplicaCheckpoint {
             return knownIds;
         }
         IdRangeSetBuilder transientIds = new IdRangeSetBuilder();
-        live.forEach(entry -> {
+        live.messages.forEach(entry -> {
             if (!entry.isPersistent()) {
                 transientIds.add(entry.id().epoch(), entry.id().index());
             }
@@ -136,25 +158,28 @@ public final class ReplicaCheckpoint {
         return knownIds.minus(transientIds.build());
     }
 
-    private static void writeEntries(RecordWriter out, List<LiveMessage> entries) {
-        out.putVarint(entries.size());
-        entries.forEach(message -> ReplicaRecordCodec.writeEntry(out, message));
+    private static EventSnapshot snapshot(TailEvent tailEvent) {
+        IdRangeSet newlyKnownIds = tailEvent.newlyKnownIds == null ? new IdRangeSet() : tailEvent.newlyKnownIds.copy();
+        long[] persistentCount = {0};
+        RemovedMessages removed = tailEvent.removed();
+        removed.forEach(entry -> {
+            if (entry.isPersistent()) {
+                persistentCount[0]++;
+            } else {
+                newlyKnownIds.add(entry.id());
+            }
+        });
+        RecordWriter out = new RecordWriter(128);
+        writeEvent(out, tailEvent, newlyKnownIds);
+        return new EventSnapshot(
+                out.toByteArray(), removed.isEmpty() ? null : new Entries(persistentCount[0], removed.snapshot()));
     }
 
-    private static void writeEvent(RecordWriter out, TailEvent tailEvent) {
+    private static void writeEvent(RecordWriter out, TailEvent tailEvent, IdRangeSet newlyKnownIds) {
         RecordWriter record = new RecordWriter(128);
         ReplicaRecordCodec.write(record, tailEvent.withoutBody());
         out.putVarint(record.length());
         out.putBuffer(record.view());
-        IdRangeSet newlyKnownIds = tailEvent.newlyKnownIds == null ? new IdRangeSet() : tailEvent.newlyKnownIds.copy();
-        List<LiveMessage> removed = new ArrayList<>();
-        for (LiveMessage entry : tailEvent.removed) {
-            if (entry.isPersistent()) {
-                removed.add(entry);
-            } else {
-                newlyKnownIds.add(entry.id());
-            }
-        }
         out.putByte((tailEvent.hasResent ? HAS_RESENT : 0)
                 | (tailEvent.previousResentId != null ? HAS_PREVIOUS_RESENT_ID : 0)
                 | (tailEvent.isMessageAdded ? IS_MESSAGE_ADDED : 0)
@@ -174,13 +199,15 @@ public final class ReplicaCheckpoint {
             DedupeTables.writeResent(out, tailEvent.freezeState.resent());
             out.putRanges(tailEvent.freezeState.duplicateIds());
         }
-        writeEntries(out, removed);
     }
 
     /** Restores a checkpoint. Call {@link #supplyPosition} for each older message record, then apply newer records. */
     public static final class Restored {
+        private static final int BLOCK_IDS = 256;
+
         private final ReplicaState state;
-        private final Map<MessageId, TailEvent> eventsByRemovedId = new HashMap<>();
+        /** The removed messages of the events that have any in a block of ids, by the block's first id. */
+        private final Map<MessageId, Set<RemovedMessages>> removedByBlock = new HashMap<>();
 
         /** Reads the output of {@link ReplicaCheckpoint#write}. Throws {@link CodecException} if it is invalid. */
         public Restored(RecordReader in) {
@@ -206,7 +233,10 @@ public final class ReplicaCheckpoint {
             for (int i = 0; i < count; i++) {
                 TailEvent event = readEvent(in);
                 state.tail().add(event);
-                event.removed.forEach(message -> eventsByRemovedId.put(message.id(), event));
+                event.removed()
+                        .forEach(entry -> removedByBlock
+                                .computeIfAbsent(blockId(entry.id()), block -> new LinkedHashSet<>(2))
+                                .add(event.removed()));
             }
             if (version == VERSION_WITH_AUXILIARY) {
                 state.queue().setAuxiliary(AuxiliaryState.read(in));
@@ -223,22 +253,16 @@ public final class ReplicaCheckpoint {
             if (state.queue().live().setPosition(id, position)) {
                 return true;
             }
-            TailEvent event = eventsByRemovedId.get(id);
-            if (event == null) {
-                return false;
+            boolean isNeeded = false;
+            for (RemovedMessages removed : removedByBlock.getOrDefault(blockId(id), Set.of())) {
+                isNeeded |= removed.setPosition(id, position);
             }
-            event.removed.replaceAll(message -> message.id().equals(id) ? message.withPosition(position) : message);
-            return true;
+            return isNeeded;
         }
-    }
 
-    private static List<LiveMessage> readEntries(RecordReader in) {
-        int count = in.getCount();
-        List<LiveMessage> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            entries.add(ReplicaRecordCodec.readEntry(in));
+        private static MessageId blockId(MessageId id) {
+            return new MessageId(id.epoch(), id.index() - id.index() % BLOCK_IDS);
         }
-        return entries;
     }
 
     private static TailEvent readEvent(RecordReader in) {
@@ -257,7 +281,9 @@ public final class ReplicaCheckpoint {
         tailEvent.freezeState = (flags & HAS_FREEZE_STATE) != 0
                 ? new DedupeTables.FreezeState(in.getVarint(), DedupeTables.readResent(in), in.getRanges())
                 : null;
-        tailEvent.removed = readEntries(in);
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            tailEvent.addRemoved(ReplicaRecordCodec.readEntry(in));
+        }
         return tailEvent;
     }
 }

@@ -72,7 +72,7 @@ public final class ReplicaRecovery {
         if (live.setPosition(copy.id(), position)) {
             live.detach(copy.id());
         } else {
-            TailEvent.updateBackfilledPosition(state.tail(), copy.toEntry(false).detachedAt(position));
+            TailEvent.updateBackfilledPosition(state.tail(), copy.id(), position);
         }
     }
 

@@ -224,7 +224,7 @@ public final class ReplicaState {
             append(new ReplicaRecord.Committed(baseEnd), previousEnd, output);
         }
         TailEvent last = tail.peekLast();
-        if (last != null && !last.removed.isEmpty() && !last.isJournalled) {
+        if (last != null && !last.removed().isEmpty() && !last.isJournalled) {
             last.isJournalled = true;
             ReplicaRecord.SettledTransients transients = JournalRecordFilter.collectSettledTransients(last, dedupe);
             if (transients != null) {
@@ -246,7 +246,8 @@ public final class ReplicaState {
         if (event instanceof ReplicaRecord.Queued queued) {
             applyQueued(entry, id, queued.event());
         } else if (event instanceof ReplicaRecord.Purged purged) {
-            queue.apply(purged.event(), id, entry::addRemoved);
+            entry.retainPurged(live, purged.event().ids());
+            queue.apply(purged.event(), id, removed -> {});
             IdRangeSet purgedIds = IdRangeSet.range(MessageId.ZERO, id);
             purgedIds.removeAll(purged.excludedIds());
             markKnown(entry, purgedIds);
@@ -314,12 +315,12 @@ public final class ReplicaState {
             }
         }
         if (!rules.isEnabled(ProtocolRule.DEDUPE_REMEMBERS_SETTLED)) {
-            for (LiveMessage removed : entry.removed) {
+            entry.removed().forEach(removed -> {
                 Message message = removed.message();
                 if (message != null && message.publishId() != null) {
                     dedupe.undoAccept(message.publishId(), message.publishId().number() - 1);
                 }
-            }
+            });
         }
     }
 
@@ -370,9 +371,7 @@ public final class ReplicaState {
     }
 
     private void finishCommit(TailEvent entry, Consumer<LiveMessage> onReleased) {
-        for (LiveMessage message : entry.removed) {
-            onReleased.accept(message);
-        }
+        entry.removed().forEach(onReleased);
         entry.trimDedupe(dedupe);
         if (entry.event instanceof ReplicaRecord.Queued queued) {
             queue.onCommitted(queued.event());
@@ -437,7 +436,7 @@ public final class ReplicaState {
             dedupe.duplicateIds().removeAll(settled.ids());
         }
         if (rules.isEnabled(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {
-            entry.removed.forEach(live::add);
+            entry.removed().forEach(live::add);
         }
         if (entry.newlyKnownIds != null) {
             knownIds.removeAll(entry.newlyKnownIds);
@@ -476,7 +475,7 @@ public final class ReplicaState {
     /** Starts a resynchronisation: makes all local events permanent, and continues from the leader's log position. */
     void startCut(ReplicaRecord.CutBegun cut, Consumer<LiveMessage> onReleased) {
         for (TailEvent event : tail) {
-            event.removed.forEach(onReleased);
+            event.removed().forEach(onReleased);
         }
         tail.clear();
         unrecordedCommits = 0;

@@ -4,21 +4,24 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueEvent;
-import java.util.ArrayList;
+import io.leveret.node.broker.queue.core.RemovedMessages;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An event that is not known to be committed, together with the information needed to undo it. */
 public final class TailEvent {
     private static final byte[] EMPTY_BYTES = new byte[0];
 
+    /** Shared by the events that remove nothing, and never modified. */
+    private static final RemovedMessages NONE_REMOVED = new RemovedMessages();
+
     /** The uncommitted event. During recovery, its message's header and body are removed to save memory. */
     public ReplicaRecord.Event event;
     /** The messages that the event removed from the queue. Undoing it puts them back. */
-    public List<LiveMessage> removed = List.of();
+    private RemovedMessages removed = NONE_REMOVED;
     /** The message ids that this event added to {@link ReplicaState#knownIds}, excluding the event's own id. */
     @Nullable
     IdRangeSet newlyKnownIds;
@@ -42,11 +45,22 @@ public final class TailEvent {
         this.event = event;
     }
 
+    /** Returns the messages that the event removed. Only their positions may be changed. */
+    public RemovedMessages removed() {
+        return removed;
+    }
+
     void addRemoved(LiveMessage entry) {
         if (removed.isEmpty()) {
-            removed = new ArrayList<>(2);
+            removed = new RemovedMessages();
         }
         removed.add(entry);
+    }
+
+    /** Retains the messages that a purge is about to remove. */
+    void retainPurged(LiveMessages live, IdRangeSet ids) {
+        removed = new RemovedMessages();
+        removed.addAll(live, ids);
     }
 
     /** Retains a late backfilled message for undo if this event settled it. Returns whether that is the case. */
@@ -59,13 +73,10 @@ public final class TailEvent {
         return true;
     }
 
-    /** Sets the journal position of the message last passed to {@link #attachBackfilled}, for use by an undo. */
-    public static void updateBackfilledPosition(Deque<TailEvent> tail, LiveMessage positioned) {
+    /** Sets the journal position of a message that was passed to {@link #attachBackfilled}, for use by an undo. */
+    public static void updateBackfilledPosition(Deque<TailEvent> tail, MessageId id, long position) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
-            List<LiveMessage> removed = newestFirst.next().removed;
-            int lastIndex = removed.size() - 1;
-            if (lastIndex >= 0 && removed.get(lastIndex).id().equals(positioned.id())) {
-                removed.set(lastIndex, positioned);
+            if (newestFirst.next().removed.setPosition(id, position)) {
                 return;
             }
         }

@@ -148,9 +148,8 @@ public final class ReplicaDisk implements BodyReader {
         MessageId id = messageId(record);
         if (id != null
                 && !state.queue().live().setPosition(id, position)
-                && record instanceof ReplicaRecord.Backfilled backfilled) {
-            TailEvent.updateBackfilledPosition(
-                    state.tail(), backfilled.copy().toEntry(false).withPosition(position));
+                && record instanceof ReplicaRecord.Backfilled) {
+            TailEvent.updateBackfilledPosition(state.tail(), id, position);
         }
         if (appendedCount - durableCount == pending.length) {
             grow();
@@ -328,41 +327,27 @@ public final class ReplicaDisk implements BodyReader {
 
     /** Reports which records the journal must keep when it reclaims space. Most work runs on the journal's thread. */
     public void reclaim(ReclaimRequest request) {
-        // Uncommitted events may be undone, so the messages that they removed must stay readable.
-        long[] removed = state.tail().stream()
-                .flatMap(event -> event.removed.stream())
-                .mapToLong(LiveMessage::position)
-                .filter(request::covers)
-                .toArray();
         ReplicaCheckpoint checkpoint = ReplicaCheckpoint.of(state);
-        request.respond(
-                () -> {
-                    long[] live = checkpoint.positionsIn(request.from(), request.until());
-                    long[] retained = Arrays.copyOf(live, live.length + removed.length);
-                    System.arraycopy(removed, 0, retained, live.length, removed.length);
-                    return retained;
-                },
-                sink -> {
-                    // A non-durable stream needs no checkpoint: it has only paged messages, which recovery ignores.
-                    if (isDurable) {
-                        sink.accept(ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
-                        checkpoint.write(sink);
-                    }
-                });
+        request.respond(() -> checkpoint.positionsIn(request.from(), request.until()), sink -> {
+            // A non-durable stream needs no checkpoint: it has only paged messages, which recovery ignores.
+            if (isDurable) {
+                sink.accept(ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
+                checkpoint.write(sink);
+            }
+        });
     }
 
     public void onRecordsMoved(long[] oldPositions, long[] newPositions, Runnable onDone) {
         Set<Long> unused = new HashSet<>();
         state.queue().live().relocate(oldPositions, newPositions, unused::add);
         for (TailEvent event : state.tail()) {
-            for (int i = 0; i < event.removed.size(); i++) {
-                int index =
-                        Arrays.binarySearch(oldPositions, event.removed.get(i).position());
+            event.removed().forEach(entry -> {
+                int index = Arrays.binarySearch(oldPositions, entry.position());
                 if (index >= 0) {
-                    event.removed.set(i, event.removed.get(i).withPosition(newPositions[index]));
+                    event.removed().setPosition(entry.id(), newPositions[index]);
                     unused.remove(newPositions[index]);
                 }
-            }
+            });
         }
         unused.forEach(position -> journal.discard(stream, position));
         // The journal completes pending reads of the old positions before it reuses them.

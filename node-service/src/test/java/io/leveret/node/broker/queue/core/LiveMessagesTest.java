@@ -239,22 +239,28 @@ class LiveMessagesTest {
     @Test
     void twoMillionMessagesOnDiskTakeAtMostTwentyFourBytesEach() {
         int count = 2_000_000;
-        long before = usedBytes();
+        LiveHeap heap = new LiveHeap();
         LiveMessages live = new LiveMessages();
         for (int index = 1; index <= count; index++) {
             live.add(new LiveMessage(new MessageId(1, index), index, 1024, 0, 0, LiveMessage.NEVER, null));
         }
-        long each = (usedBytes() - before) / count;
-        assertThat(each).isBetween(10L, 24L);
+        assertThat(heap.bytesPer(count)).isBetween(10.0, 24.0);
         assertThat(live.count()).isEqualTo(count);
     }
 
-    private static long usedBytes() {
-        Runtime runtime = Runtime.getRuntime();
-        for (int i = 0; i < 4; i++) {
-            System.gc();
+    @Test
+    void markingMessagesDoesNotDuplicateThemForASnapshot() {
+        int count = 500_000;
+        LiveMessages live = new LiveMessages();
+        for (int index = 1; index <= count; index++) {
+            live.add(new LiveMessage(new MessageId(1, index), index, 1024, 0, 0, LiveMessage.NEVER, null));
         }
-        return runtime.totalMemory() - runtime.freeMemory();
+        LiveSnapshot snapshot = live.snapshot();
+        LiveHeap heap = new LiveHeap();
+        live.markRedelivered(IdRangeSet.range(1, 1, count));
+        assertThat(heap.bytesPer(count)).isLessThan(4);
+        assertThat(live.first().isRedelivered()).isTrue();
+        snapshot.forEach(entry -> assertThat(entry.isRedelivered()).isFalse());
     }
 
     @Test

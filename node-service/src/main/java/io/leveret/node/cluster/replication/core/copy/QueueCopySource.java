@@ -101,7 +101,7 @@ public final class QueueCopySource {
                 && queued.event() instanceof QueueEvent.Requeued requeued) {
             requeues.onRequeued(requeued.ids());
         }
-        for (LiveMessage message : event.removed) {
+        event.removed().forEach(message -> {
             if (log.corruptIds().contains(message.id())
                     || (largeMessage != null && largeMessage.id().equals(message.id()))) {
                 isInvalid = true;
@@ -110,7 +110,7 @@ public final class QueueCopySource {
                 passiveCount--;
                 isInvalid = removedIds.rangeCount() > MAX_REMOVED_RANGES;
             }
-        }
+        });
     }
 
     /** Includes delivery counts and due times in the next batch. Call before {@link #selectMessages}. */

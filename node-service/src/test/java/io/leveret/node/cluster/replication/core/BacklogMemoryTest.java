@@ -1,0 +1,87 @@
+package io.leveret.node.cluster.replication.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.queue.core.LiveHeap;
+import io.leveret.node.broker.queue.core.LiveMessages;
+import io.leveret.node.broker.queue.core.QueueEvent;
+import io.leveret.node.broker.queue.core.QueueFixtures;
+import org.junit.jupiter.api.Test;
+
+/** What a replica does to a whole backlog takes little more memory than the backlog. */
+class BacklogMemoryTest {
+    private static final int MESSAGES = 500_000;
+    private static final int BATCH = 1_000;
+    private static final Message MESSAGE = new Message("", "q", new byte[2], new byte[8], true);
+
+    private final ReplicaState state = new ReplicaState(true);
+    private final LiveMessages live = state.queue().live();
+    private long index;
+
+    private MessageId nextId() {
+        return new MessageId(1, ++index);
+    }
+
+    /** Adds a committed message that is only on disk, at the position of its index. */
+    private void publish() {
+        MessageId id = nextId();
+        state.apply(new ReplicaRecord.Queued(id, QueueFixtures.published(MESSAGE, null, 0, false)));
+        live.setPosition(id, id.index());
+        live.detach(id);
+        state.commit(id, entry -> {}, event -> {});
+    }
+
+    private void fill() {
+        while (live.count() < MESSAGES) {
+            publish();
+        }
+    }
+
+    private static void assertUndone(ReplicaState replica) {
+        replica.truncate(replica.baseEnd(), entry -> {});
+        assertThat(replica.queue().live().ids()).isEqualTo(IdRangeSet.range(1, 1, MESSAGES));
+        replica.queue()
+                .live()
+                .forEach(entry ->
+                        assertThat(entry.position()).isEqualTo(entry.id().index()));
+    }
+
+    @Test
+    void anUncommittedPurgeSharesTheMemoryOfACheckpoint() {
+        fill();
+        IdRangeSet unacked = IdRangeSet.of(new MessageId(1, 3), new MessageId(1, 2_000));
+        QueueEvent.Purged purge = new QueueEvent.Purged(live.ids().minus(unacked));
+        ReplicaCheckpoint before = ReplicaCheckpoint.of(state);
+        LiveHeap heap = new LiveHeap();
+        state.apply(new ReplicaRecord.Purged(nextId(), purge, unacked));
+        ReplicaCheckpoint after = ReplicaCheckpoint.of(state);
+        assertThat(heap.bytesPer(MESSAGES)).isLessThan(4);
+        assertThat(live.ids()).isEqualTo(unacked);
+        assertThat(after.positionsIn(1, 3_000)).containsExactlyInAnyOrder(before.positionsIn(1, 3_000));
+        assertUndone(state);
+    }
+
+    @Test
+    void uncommittedRemovalsTakeAsMuchMemoryAsTheirMessagesAlsoAfterARestart() {
+        fill();
+        LiveHeap heap = new LiveHeap();
+        for (int first = 1; first <= MESSAGES; first += BATCH) {
+            IdRangeSet ids = IdRangeSet.range(1, first, first + BATCH - 1);
+            state.apply(new ReplicaRecord.Queued(nextId(), new QueueEvent.Settled(ids, QueueEvent.Reason.EXPIRED)));
+        }
+        assertThat(heap.bytesPer(MESSAGES)).isLessThan(8);
+
+        ReplicaCheckpoint.Restored restored = new ReplicaCheckpoint.Restored(new RecordReader(Seams.checkpoint(state)));
+        assertThat(heap.bytesPer(MESSAGES)).isLessThan(32);
+        for (int position = 1; position <= MESSAGES; position++) {
+            assertThat(restored.supplyPosition(new MessageId(1, position), position))
+                    .isTrue();
+        }
+        assertUndone(restored.state());
+        assertUndone(state);
+    }
+}
