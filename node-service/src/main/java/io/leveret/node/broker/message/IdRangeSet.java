@@ -1,6 +1,7 @@
 package io.leveret.node.broker.message;
 
-import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,35 +9,30 @@ import org.jspecify.annotations.Nullable;
  * epochs, so all ids up to a given one always form a single range. Consecutive ids extend the last range, so the set of
  * all events ever seen needs only one range per epoch and gap. Epoch and index are never negative.
  *
+ * <p>The ids of a backlog may need a range for each message, because other events lie between the publishes. Such a set
+ * takes about 5 bytes per range.
+ *
  * <p>Only its owner may modify a set. A set that is part of an event, record or message must not be modified, because
  * it is read concurrently. Pass a {@link #copy()} if the original will change later.
  */
 public final class IdRangeSet {
-    /** Number of array elements per range: the epoch and index of its first id, then those of its last id. */
+    /** Number of values per range: the epoch and index of its first id, then those of its last id. */
     static final int STRIDE = 4;
 
-    /** Shared, because each replica has several sets that usually stay empty. */
-    private static final long[] NO_RANGES = {};
+    private static final int FROM_EPOCH = 0;
+    private static final int FROM_INDEX = 1;
+    private static final int TO_EPOCH = 2;
+    private static final int TO_INDEX = 3;
 
-    private long[] ranges;
-    /** Offset of the first range. Queues mostly remove their lowest ranges, which only advances this offset. */
-    private int head;
-
-    private int count;
+    private LongRows ranges;
 
     public IdRangeSet() {
-        this(0);
+        this(new LongRows(STRIDE));
     }
 
-    /** Creates an empty set with capacity for the given number of ranges. */
-    IdRangeSet(int capacity) {
-        ranges = capacity == 0 ? NO_RANGES : new long[capacity * STRIDE];
-    }
-
-    /** Wraps an array of sorted ranges without copying it. They must not overlap or be adjacent. */
-    IdRangeSet(long[] ranges, int count) {
+    /** Wraps sorted ranges, which must not overlap or be adjacent. */
+    IdRangeSet(LongRows ranges) {
         this.ranges = ranges;
-        this.count = count;
     }
 
     /** Returns the ids first..last (inclusive) of one epoch. */
@@ -44,7 +40,7 @@ public final class IdRangeSet {
         if (first > last) {
             throw new IllegalArgumentException("a run that ends before it starts");
         }
-        return new IdRangeSet(new long[] {epoch, first, epoch, last}, 1);
+        return new IdRangeSet(new LongRows(STRIDE, new long[] {epoch, first, epoch, last}));
     }
 
     /** Returns the ids from..to (inclusive). The set is empty if {@code to} is less than {@code from}. */
@@ -64,30 +60,22 @@ public final class IdRangeSet {
     }
 
     public IdRangeSet copy() {
-        IdRangeSet copy = new IdRangeSet(count);
-        System.arraycopy(ranges, head, copy.ranges, 0, count * STRIDE);
-        copy.count = count;
-        return copy;
+        return new IdRangeSet(ranges.copy());
     }
 
     public boolean isEmpty() {
-        return count == 0;
+        return rangeCount() == 0;
     }
 
     public int rangeCount() {
-        return count;
+        return ranges.size();
     }
 
     /** Returns the number of ids, or {@link Long#MAX_VALUE} if a range spans several epochs. */
     public long size() {
-        long sum = 0;
-        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
-            if (ranges[offset] != ranges[offset + 2]) {
-                return Long.MAX_VALUE;
-            }
-            sum += ranges[offset + 3] - ranges[offset + 1] + 1;
-        }
-        return sum;
+        return ranges.sum(FROM_EPOCH) != ranges.sum(TO_EPOCH)
+                ? Long.MAX_VALUE
+                : ranges.sum(TO_INDEX) - ranges.sum(FROM_INDEX) + rangeCount();
     }
 
     public boolean contains(MessageId id) {
@@ -95,14 +83,13 @@ public final class IdRangeSet {
     }
 
     public boolean contains(long epoch, long index) {
-        int range = firstEndingAtOrAfter(epoch, index);
-        return range < count && compare(ranges[offsetOf(range)], ranges[offsetOf(range) + 1], epoch, index) <= 0;
+        return containsRange(epoch, index, index);
     }
 
     /** Whether the set contains all ids first..last of the epoch. */
     public boolean containsRange(long epoch, long first, long last) {
         int range = firstEndingAtOrAfter(epoch, last);
-        return range < count && compare(ranges[offsetOf(range)], ranges[offsetOf(range) + 1], epoch, first) <= 0;
+        return range < rangeCount() && compareStart(range, epoch, first) <= 0;
     }
 
     /**
@@ -110,21 +97,28 @@ public final class IdRangeSet {
      * creates such ranges, and it reads them with {@link #forEachRange}.
      */
     public long epoch(int range) {
-        int offset = offsetOf(range);
-        if (ranges[offset] != ranges[offset + 2]) {
+        if (firstEpoch(range) != lastEpoch(range)) {
             throw new IllegalStateException("a run crosses epochs");
         }
-        return ranges[offset];
+        return firstEpoch(range);
+    }
+
+    private long firstEpoch(int range) {
+        return ranges.get(range, FROM_EPOCH);
+    }
+
+    private long lastEpoch(int range) {
+        return ranges.get(range, TO_EPOCH);
     }
 
     /** Returns the index of the first id in a range. */
     public long firstIndex(int range) {
-        return ranges[offsetOf(range) + 1];
+        return ranges.get(range, FROM_INDEX);
     }
 
     /** Returns the index of the last id in a range. */
     public long lastIndex(int range) {
-        return ranges[offsetOf(range) + 3];
+        return ranges.get(range, TO_INDEX);
     }
 
     public void add(MessageId id) {
@@ -132,9 +126,9 @@ public final class IdRangeSet {
     }
 
     public void add(long epoch, long index) {
-        int last = offsetOf(count - 1);
-        if (count > 0 && ranges[last + 2] == epoch && ranges[last + 3] + 1 == index) {
-            ranges[last + 3] = index;
+        int last = rangeCount() - 1;
+        if (last >= 0 && lastEpoch(last) == epoch && lastIndex(last) + 1 == index) {
+            ranges.set(last, TO_INDEX, index);
             return;
         }
         addRange(epoch, index, epoch, index);
@@ -145,55 +139,50 @@ public final class IdRangeSet {
     }
 
     public void addAll(IdRangeSet other) {
-        if (other.count <= 8) {
-            for (int i = other.head; i < other.offsetOf(other.count); i += STRIDE) {
-                addRange(other.ranges[i], other.ranges[i + 1], other.ranges[i + 2], other.ranges[i + 3]);
-            }
+        if (isMuchLongerThan(other) || isEmpty() || other.first().compareTo(last()) > 0) {
+            other.forEachRange(this::addRange);
             return;
         }
-        IdRangeSet merged = new IdRangeSet(count + other.count);
+        IdRangeSet merged = new IdRangeSet();
         int left = 0;
         int right = 0;
-        while (left < count || right < other.count) {
-            boolean takeThis = right >= other.count || (left < count && compareStarts(left, other, right) <= 0);
-            merged.append(takeThis ? ranges : other.ranges, takeThis ? offsetOf(left++) : other.offsetOf(right++));
+        while (left < rangeCount() || right < other.rangeCount()) {
+            if (right == other.rangeCount() || (left < rangeCount() && compareStarts(left, other, right) <= 0)) {
+                merged.append(this, left++);
+            } else {
+                merged.append(other, right++);
+            }
         }
         ranges = merged.ranges;
-        head = 0;
-        count = merged.count;
     }
 
     public void removeAll(IdRangeSet other) {
-        if (other.count <= 8) {
-            for (int i = other.head; i < other.offsetOf(other.count); i += STRIDE) {
-                removeRange(other.ranges[i], other.ranges[i + 1], other.ranges[i + 2], other.ranges[i + 3]);
-            }
-            return;
+        if (isMuchLongerThan(other)) {
+            other.forEachRange(this::removeRange);
+        } else if (!isEmpty()) {
+            ranges = intersection(other.within(first(), last()).complement()).ranges;
         }
-        IdRangeSet remainder = intersection(other.complement());
-        ranges = remainder.ranges;
-        head = 0;
-        count = remainder.count;
+    }
+
+    /** Whether changing this set for each range of the other is faster than merging the two. */
+    private boolean isMuchLongerThan(IdRangeSet other) {
+        return other.rangeCount() <= (ranges.isPaged() ? rangeCount() / 32 : 8);
     }
 
     public IdRangeSet intersection(IdRangeSet other) {
-        IdRangeSet result = new IdRangeSet(Math.min(count, other.count) + 1);
-        int left = 0;
-        int right = 0;
-        while (left < count && right < other.count) {
-            int thisOffset = offsetOf(left);
-            int otherOffset = other.offsetOf(right);
-            int laterStart = compareStarts(left, other, right) >= 0 ? 0 : 1;
-            long fromEpoch = laterStart == 0 ? ranges[thisOffset] : other.ranges[otherOffset];
-            long fromIndex = laterStart == 0 ? ranges[thisOffset + 1] : other.ranges[otherOffset + 1];
-            boolean thisEndsFirst = compare(
-                            ranges[thisOffset + 2],
-                            ranges[thisOffset + 3],
-                            other.ranges[otherOffset + 2],
-                            other.ranges[otherOffset + 3])
-                    <= 0;
-            long toEpoch = thisEndsFirst ? ranges[thisOffset + 2] : other.ranges[otherOffset + 2];
-            long toIndex = thisEndsFirst ? ranges[thisOffset + 3] : other.ranges[otherOffset + 3];
+        IdRangeSet result = new IdRangeSet();
+        if (isEmpty() || other.isEmpty()) {
+            return result;
+        }
+        int left = firstEndingAtOrAfter(other.firstEpoch(0), other.firstIndex(0));
+        int right = other.firstEndingAtOrAfter(firstEpoch(0), firstIndex(0));
+        while (left < rangeCount() && right < other.rangeCount()) {
+            boolean thisStartsLast = compareStarts(left, other, right) >= 0;
+            long fromEpoch = thisStartsLast ? firstEpoch(left) : other.firstEpoch(right);
+            long fromIndex = thisStartsLast ? firstIndex(left) : other.firstIndex(right);
+            boolean thisEndsFirst = compareEnd(left, other.lastEpoch(right), other.lastIndex(right)) <= 0;
+            long toEpoch = thisEndsFirst ? lastEpoch(left) : other.lastEpoch(right);
+            long toIndex = thisEndsFirst ? lastIndex(left) : other.lastIndex(right);
             if (compare(fromEpoch, fromIndex, toEpoch, toIndex) <= 0) {
                 result.append(fromEpoch, fromIndex, toEpoch, toIndex);
             }
@@ -220,10 +209,10 @@ public final class IdRangeSet {
 
     /** Returns up to {@code length} ranges, starting at range number {@code first}. Used to send a set in parts. */
     public IdRangeSet slice(int first, int length) {
-        int sliceLength = Math.max(0, Math.min(length, count - first));
-        IdRangeSet slice = new IdRangeSet(sliceLength);
-        System.arraycopy(ranges, offsetOf(first), slice.ranges, 0, sliceLength * STRIDE);
-        slice.count = sliceLength;
+        IdRangeSet slice = new IdRangeSet();
+        for (int range = first; range < rangeCount() && slice.rangeCount() < length; range++) {
+            slice.append(this, range);
+        }
         return slice;
     }
 
@@ -233,27 +222,25 @@ public final class IdRangeSet {
         long epoch = isLast ? id.epoch() + 1 : id.epoch();
         long index = isLast ? 0 : id.index() + 1;
         int range = firstEndingAtOrAfter(epoch, index);
-        if (range == count) {
+        if (range == rangeCount()) {
             return null;
         }
-        int offset = offsetOf(range);
-        return compare(ranges[offset], ranges[offset + 1], epoch, index) >= 0
-                ? new MessageId(ranges[offset], ranges[offset + 1])
+        return compareStart(range, epoch, index) >= 0
+                ? new MessageId(firstEpoch(range), firstIndex(range))
                 : new MessageId(epoch, index);
     }
 
     public MessageId first() {
-        return new MessageId(ranges[head], ranges[head + 1]);
+        return new MessageId(firstEpoch(0), firstIndex(0));
     }
 
     public MessageId last() {
-        int offset = offsetOf(count - 1);
-        return new MessageId(ranges[offset + 2], ranges[offset + 3]);
+        return new MessageId(lastEpoch(rangeCount() - 1), lastIndex(rangeCount() - 1));
     }
 
     public void forEachRange(RangeVisitor visitor) {
-        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
-            visitor.visit(ranges[offset], ranges[offset + 1], ranges[offset + 2], ranges[offset + 3]);
+        for (int range = 0; range < rangeCount(); range++) {
+            visitor.visit(firstEpoch(range), firstIndex(range), lastEpoch(range), lastIndex(range));
         }
     }
 
@@ -280,15 +267,14 @@ public final class IdRangeSet {
         long lowIndex = fromIndex;
         long highEpoch = toEpoch;
         long highIndex = toIndex;
-        while (high < count && isTouching(toEpoch, toIndex, ranges[offsetOf(high)], ranges[offsetOf(high) + 1])) {
-            int offset = offsetOf(high);
-            if (compare(ranges[offset], ranges[offset + 1], lowEpoch, lowIndex) < 0) {
-                lowEpoch = ranges[offset];
-                lowIndex = ranges[offset + 1];
+        while (high < rangeCount() && isTouching(toEpoch, toIndex, firstEpoch(high), firstIndex(high))) {
+            if (compareStart(high, lowEpoch, lowIndex) < 0) {
+                lowEpoch = firstEpoch(high);
+                lowIndex = firstIndex(high);
             }
-            if (compare(ranges[offset + 2], ranges[offset + 3], highEpoch, highIndex) > 0) {
-                highEpoch = ranges[offset + 2];
-                highIndex = ranges[offset + 3];
+            if (compareEnd(high, highEpoch, highIndex) > 0) {
+                highEpoch = lastEpoch(high);
+                highIndex = lastIndex(high);
             }
             high++;
         }
@@ -306,18 +292,16 @@ public final class IdRangeSet {
         }
         int low = firstEndingAtOrAfter(fromEpoch, fromIndex);
         int high = low;
-        while (high < count && compare(ranges[offsetOf(high)], ranges[offsetOf(high) + 1], toEpoch, toIndex) <= 0) {
+        while (high < rangeCount() && compareStart(high, toEpoch, toIndex) <= 0) {
             high++;
         }
         if (low == high) {
             return;
         }
-        int firstOffset = offsetOf(low);
-        int lastOffset = offsetOf(high - 1);
-        long headEpoch = ranges[firstOffset];
-        long headIndex = ranges[firstOffset + 1];
-        long tailEpoch = ranges[lastOffset + 2];
-        long tailIndex = ranges[lastOffset + 3];
+        long headEpoch = firstEpoch(low);
+        long headIndex = firstIndex(low);
+        long tailEpoch = lastEpoch(high - 1);
+        long tailIndex = lastIndex(high - 1);
         boolean hasHead = compare(headEpoch, headIndex, fromEpoch, fromIndex) < 0;
         boolean hasTail = compare(tailEpoch, tailIndex, toEpoch, toIndex) > 0;
         replace(low, high, (hasHead ? 1 : 0) + (hasTail ? 1 : 0));
@@ -337,23 +321,23 @@ public final class IdRangeSet {
     }
 
     private IdRangeSet complement() {
-        IdRangeSet gaps = new IdRangeSet(count + 1);
+        IdRangeSet gaps = new IdRangeSet();
         long epoch = 0;
         long index = 0;
         boolean hasTrailingGap = true;
-        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
-            if (compare(epoch, index, ranges[offset], ranges[offset + 1]) < 0) {
-                boolean isFirst = ranges[offset + 1] == 0;
+        for (int range = 0; range < rangeCount(); range++) {
+            if (compareStart(range, epoch, index) > 0) {
+                boolean isFirst = firstIndex(range) == 0;
                 gaps.append(
                         epoch,
                         index,
-                        isFirst ? ranges[offset] - 1 : ranges[offset],
-                        isFirst ? Long.MAX_VALUE : ranges[offset + 1] - 1);
+                        isFirst ? firstEpoch(range) - 1 : firstEpoch(range),
+                        isFirst ? Long.MAX_VALUE : firstIndex(range) - 1);
             }
-            hasTrailingGap = ranges[offset + 2] < Long.MAX_VALUE || ranges[offset + 3] < Long.MAX_VALUE;
-            boolean isLast = ranges[offset + 3] == Long.MAX_VALUE;
-            epoch = isLast ? ranges[offset + 2] + 1 : ranges[offset + 2];
-            index = isLast ? 0 : ranges[offset + 3] + 1;
+            boolean isLast = lastIndex(range) == Long.MAX_VALUE;
+            hasTrailingGap = !isLast || lastEpoch(range) < Long.MAX_VALUE;
+            epoch = isLast ? lastEpoch(range) + 1 : lastEpoch(range);
+            index = isLast ? 0 : lastIndex(range) + 1;
         }
         if (hasTrailingGap) {
             gaps.append(epoch, index, Long.MAX_VALUE, Long.MAX_VALUE);
@@ -361,22 +345,20 @@ public final class IdRangeSet {
         return gaps;
     }
 
-    /** Appends a range, which must not start before the last range does. */
-    private void append(long[] source, int offset) {
-        append(source[offset], source[offset + 1], source[offset + 2], source[offset + 3]);
+    private void append(IdRangeSet source, int range) {
+        append(source.firstEpoch(range), source.firstIndex(range), source.lastEpoch(range), source.lastIndex(range));
     }
 
+    /** Appends a range, which must not start before the last range does. */
     void append(long fromEpoch, long fromIndex, long toEpoch, long toIndex) {
-        int last = offsetOf(count - 1);
-        if (count > 0 && isTouching(ranges[last + 2], ranges[last + 3], fromEpoch, fromIndex)) {
-            if (compare(toEpoch, toIndex, ranges[last + 2], ranges[last + 3]) > 0) {
-                ranges[last + 2] = toEpoch;
-                ranges[last + 3] = toIndex;
-            }
-            return;
+        int last = rangeCount() - 1;
+        if (last < 0 || !isTouching(lastEpoch(last), lastIndex(last), fromEpoch, fromIndex)) {
+            ranges.insert(last + 1);
+            set(last + 1, fromEpoch, fromIndex, toEpoch, toIndex);
+        } else if (compareEnd(last, toEpoch, toIndex) < 0) {
+            ranges.set(last, TO_EPOCH, toEpoch);
+            ranges.set(last, TO_INDEX, toIndex);
         }
-        replace(count, count, 1);
-        set(count - 1, fromEpoch, fromIndex, toEpoch, toIndex);
     }
 
     /** Whether there is no gap between the end of one range and the start of the next. */
@@ -389,47 +371,36 @@ public final class IdRangeSet {
                 : toIndex == Long.MAX_VALUE && fromEpoch == toEpoch + 1 && fromIndex == 0;
     }
 
-    private int offsetOf(int range) {
-        return head + range * STRIDE;
-    }
-
-    /** Replaces the ranges low..high-1 with {@code slots} unset slots. Shifts the shorter side of the array. */
+    /** Replaces the ranges low..high-1 with {@code slots} unset ones, which may be one more. */
     private void replace(int low, int high, int slots) {
-        int removedCount = high - low - slots;
-        if (removedCount > 0 && low < count - high) {
-            System.arraycopy(ranges, head, ranges, head + removedCount * STRIDE, low * STRIDE);
-            head += removedCount * STRIDE;
-            count -= removedCount;
-            return;
+        if (slots > high - low) {
+            ranges.insert(high);
+        } else if (slots < high - low) {
+            ranges.remove(low + slots, high);
         }
-        int newCount = count - removedCount;
-        if (offsetOf(newCount) > ranges.length) {
-            long[] larger = new long[Math.max(newCount, count * 2) * STRIDE];
-            System.arraycopy(ranges, head, larger, 0, count * STRIDE);
-            ranges = larger;
-            head = 0;
-        }
-        System.arraycopy(ranges, offsetOf(high), ranges, offsetOf(low + slots), (count - high) * STRIDE);
-        count = newCount;
     }
 
     private void set(int range, long fromEpoch, long fromIndex, long toEpoch, long toIndex) {
-        int offset = offsetOf(range);
-        ranges[offset] = fromEpoch;
-        ranges[offset + 1] = fromIndex;
-        ranges[offset + 2] = toEpoch;
-        ranges[offset + 3] = toIndex;
+        ranges.set(range, FROM_EPOCH, fromEpoch);
+        ranges.set(range, FROM_INDEX, fromIndex);
+        ranges.set(range, TO_EPOCH, toEpoch);
+        ranges.set(range, TO_INDEX, toIndex);
     }
 
+    /** Fastest at the two ends, where a queue changes. */
     private int firstEndingAtOrAfter(long epoch, long index) {
+        if (isEmpty() || compareEnd(rangeCount() - 1, epoch, index) < 0) {
+            return rangeCount();
+        }
         int low = 0;
-        int high = count;
-        if (count > 0 && compare(ranges[offsetOf(count - 1) + 2], ranges[offsetOf(count - 1) + 3], epoch, index) < 0) {
-            return count;
+        int high = 1;
+        while (high < rangeCount() && compareEnd(high, epoch, index) < 0) {
+            low = high + 1;
+            high = (int) Math.min(16L * high, rangeCount());
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(ranges[offsetOf(middle) + 2], ranges[offsetOf(middle) + 3], epoch, index) < 0) {
+            if (compareEnd(middle, epoch, index) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -439,9 +410,15 @@ public final class IdRangeSet {
     }
 
     private int compareStarts(int range, IdRangeSet other, int otherRange) {
-        int offset = offsetOf(range);
-        int otherOffset = other.offsetOf(otherRange);
-        return compare(ranges[offset], ranges[offset + 1], other.ranges[otherOffset], other.ranges[otherOffset + 1]);
+        return compareStart(range, other.firstEpoch(otherRange), other.firstIndex(otherRange));
+    }
+
+    private int compareStart(int range, long epoch, long index) {
+        return compare(firstEpoch(range), firstIndex(range), epoch, index);
+    }
+
+    private int compareEnd(int range, long epoch, long index) {
+        return compare(lastEpoch(range), lastIndex(range), epoch, index);
     }
 
     private static int compare(long epoch, long index, long otherEpoch, long otherIndex) {
@@ -451,13 +428,15 @@ public final class IdRangeSet {
     @Override
     public boolean equals(Object other) {
         return other instanceof IdRangeSet set
-                && count == set.count
-                && Arrays.equals(ranges, head, offsetOf(count), set.ranges, set.head, set.offsetOf(set.count));
+                && rangeCount() == set.rangeCount()
+                && IntStream.range(0, rangeCount())
+                        .allMatch(range -> compareStarts(range, set, range) == 0
+                                && compareEnd(range, set.lastEpoch(range), set.lastIndex(range)) == 0);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(Arrays.copyOfRange(ranges, head, offsetOf(count)));
+        return isEmpty() ? 0 : Objects.hash(rangeCount(), first(), last());
     }
 
     @Override

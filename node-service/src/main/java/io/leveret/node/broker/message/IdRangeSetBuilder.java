@@ -1,6 +1,7 @@
 package io.leveret.node.broker.message;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds an {@link IdRangeSet} from ids or ranges in any order. Consecutive ids extend the last range. {@link #build}
@@ -9,12 +10,13 @@ import java.util.Arrays;
 public final class IdRangeSetBuilder {
     private static final int STRIDE = IdRangeSet.STRIDE;
     private static final int INITIAL_LENGTH = STRIDE;
-    /** Maximum length of the array that the builder keeps for reuse after {@link #build}. */
-    private static final int MAX_RETAINED_LENGTH = 8192 * STRIDE;
+    private static final int MAX_LENGTH = LongRows.MAX_FLAT_ROWS * STRIDE;
 
     private long[] ranges = new long[INITIAL_LENGTH];
     private int length;
     private boolean isSorted = true;
+    /** The ranges that no longer fitted into the array. */
+    private @Nullable IdRangeSet earlier;
 
     public IdRangeSetBuilder add(long epoch, long index) {
         return add(epoch, index, index);
@@ -31,7 +33,9 @@ public final class IdRangeSetBuilder {
             }
             isSorted &= epoch > lastEpoch || (epoch == lastEpoch && first > lastIndex);
         }
-        if (length == ranges.length) {
+        if (length == MAX_LENGTH) {
+            earlier = build();
+        } else if (length == ranges.length) {
             ranges = Arrays.copyOf(ranges, 2 * length);
         }
         ranges[length] = epoch;
@@ -48,7 +52,7 @@ public final class IdRangeSetBuilder {
 
     /** Returns the number of ranges before sorting and coalescing, which determines the builder's memory use. */
     public int rangeCount() {
-        return length / STRIDE;
+        return length / STRIDE + (earlier == null ? 0 : earlier.rangeCount());
     }
 
     /** Builds the set of all added ids, and resets the builder. */
@@ -56,12 +60,14 @@ public final class IdRangeSetBuilder {
         if (!isSorted) {
             sort();
         }
-        IdRangeSet result = new IdRangeSet(Arrays.copyOf(ranges, length), length / STRIDE);
+        IdRangeSet result = new IdRangeSet(new LongRows(STRIDE, Arrays.copyOf(ranges, length)));
+        if (earlier != null) {
+            earlier.addAll(result);
+            result = earlier;
+        }
+        earlier = null;
         length = 0;
         isSorted = true;
-        if (ranges.length > MAX_RETAINED_LENGTH) {
-            ranges = new long[INITIAL_LENGTH];
-        }
         return result;
     }
 

@@ -202,7 +202,7 @@ public final class RecordReader {
     /** See {@link RecordWriter#putRanges}. */
     public IdRangeSet getRanges() {
         int count = getCount();
-        IdRangeSet set = new IdRangeSet(count);
+        IdRangeSet set = new IdRangeSet();
         long epoch = 0;
         long index = 0;
         for (int range = 0; range < count; range++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.testing.SourceHash;
+import java.util.BitSet;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -153,5 +154,41 @@ class IdRangeSetTest {
         }
         assertThatThrownBy(() -> new RecordReader(out.toByteArray()).getRanges())
                 .isInstanceOf(CodecException.class);
+    }
+
+    /** Builds a set of scattered ids in any order, of which the larger ones need pages. */
+    private IdRangeSet scattered(BitSet model) {
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
+        int first = random.nextInt(100_000);
+        random.ints(1 << random.nextInt(17), first, first + 200_000).forEach(index -> {
+            builder.add(1, index);
+            model.set(index);
+        });
+        return builder.build();
+    }
+
+    @Test
+    void longSetsBehaveLikeShortOnes() {
+        BitSet model = new BitSet();
+        IdRangeSet set = new IdRangeSet();
+        for (int round = 0; round < 60; round++) {
+            BitSet otherModel = new BitSet();
+            IdRangeSet other = scattered(otherModel);
+            assertThat(set.intersection(other).size())
+                    .isEqualTo(otherModel.stream().filter(model::get).count());
+            assertThat(other.minus(set).size())
+                    .isEqualTo(other.size() - other.intersection(set).size());
+            if (random.nextInt(3) > 0) {
+                set.addAll(other);
+                model.or(otherModel);
+            } else {
+                set.removeAll(other);
+                model.andNot(otherModel);
+            }
+            IdRangeSet expected = new IdRangeSet();
+            model.stream().forEach(index -> expected.add(1, index));
+            assertThat(set.equals(expected)).as("seed %d", seed).isTrue();
+            assertThat(set.size()).as("seed %d", seed).isEqualTo(model.cardinality());
+        }
     }
 }

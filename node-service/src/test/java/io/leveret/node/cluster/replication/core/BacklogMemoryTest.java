@@ -84,4 +84,26 @@ class BacklogMemoryTest {
         assertUndone(restored.state());
         assertUndone(state);
     }
+
+    /** A slow consumer's acks lie between the publishes, so each message needs a range of its own. */
+    @Test
+    void theIdsThatAMirrorLacksTakeAFewBytesEach() {
+        while (live.count() < MESSAGES) {
+            publish();
+            state.apply(new ReplicaRecord.Queued(nextId(), new QueueEvent.Unreserved()));
+        }
+        LiveHeap heap = new LiveHeap();
+        IdRangeSet missingOnLeader = new IdRangeSet();
+        ReplicaState mirror = new ReplicaState(true);
+        for (MessageId from = MessageId.ZERO; from.compareTo(state.end()) <= 0; ) {
+            ReplicaDiff diff = ReplicaDiff.of(state, from, state.end(), new IdRangeSet());
+            missingOnLeader.addAll(diff.missing());
+            IdRangeSet known = diff.known().minus(diff.missing());
+            mirror.applyCut(new ReplicaRecord.Cut(from, diff.to(), diff.surplus(), known), entry -> {});
+            from = new MessageId(1, diff.to().index() + 1);
+        }
+        assertThat(heap.bytesPer(2 * MESSAGES)).isLessThan(8);
+        assertThat(missingOnLeader.equals(live.ids())).isTrue();
+        assertThat(mirror.knownIds().size()).isEqualTo(MESSAGES);
+    }
 }
