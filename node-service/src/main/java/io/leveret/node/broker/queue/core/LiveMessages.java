@@ -181,11 +181,15 @@ public final class LiveMessages {
 
     /** Returns the ids of the messages in from..to (inclusive). */
     public IdRangeSet ids(MessageId from, MessageId to) {
+        return ids(from, to, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #ids(MessageId, MessageId)}, but stops at the first id that exceeds so many ranges, and includes it. */
+    public IdRangeSet ids(MessageId from, MessageId to, int maxRanges) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(from.epoch(), from.index());
-        while (find(cursor)
-                && (cursor.epoch < to.epoch() || (cursor.epoch == to.epoch() && cursor.index <= to.index()))) {
+        while (builder.rangeCount() <= maxRanges && find(cursor) && !cursor.isAfter(to)) {
             builder.add(cursor.epoch, cursor.index);
             skip(cursor);
         }

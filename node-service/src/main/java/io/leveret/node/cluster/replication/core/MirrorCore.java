@@ -339,7 +339,7 @@ public final class MirrorCore {
             return;
         }
         MessageId to = compareTo;
-        IdRangeSet liveIds = state.liveIds(compareFrom, to);
+        IdRangeSet liveIds = live.ids(compareFrom, to, ReplicaDiff.MAX_ID_RANGES);
         if (liveIds.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
             liveIds = liveIds.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = liveIds.last();

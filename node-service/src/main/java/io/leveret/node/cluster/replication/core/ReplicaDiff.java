@@ -17,7 +17,7 @@ public record ReplicaDiff(MessageId to, IdRangeSet missing, IdRangeSet surplus, 
 
     /** @param remoteIds the ids of the messages that the other replica holds between {@code from} and {@code to} */
     public static ReplicaDiff of(ReplicaState leader, MessageId from, MessageId to, IdRangeSet remoteIds) {
-        IdRangeSet local = leader.liveIds(from, to);
+        IdRangeSet local = leader.queue().live().ids(from, to, MAX_ID_RANGES);
         MessageId end = to;
         if (local.rangeCount() > MAX_ID_RANGES) {
             local = local.slice(0, MAX_ID_RANGES);

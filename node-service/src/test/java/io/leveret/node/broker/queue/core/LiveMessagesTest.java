@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -321,5 +322,12 @@ class LiveMessagesTest {
         live.remove(new MessageId(1, 1));
         live.markAllReady();
         assertThat(live.readyCount()).isEqualTo(1999);
+    }
+
+    @Test
+    void aListingOfIdsStopsAfterItsLimit() {
+        LiveMessages live = new LiveMessages();
+        IntStream.of(1, 2, 4, 5, 7, 8, 10).forEach(index -> live.add(entry(1, index, 1, true)));
+        assertThat(live.ids(MessageId.ZERO, MessageId.LAST, 2)).hasToString("[1/1..2 1/4..5 1/7]");
     }
 }

@@ -158,7 +158,7 @@ public final class QueueCopyHandler {
             sink = new QueueCopySink(survey.session(), log, queue);
             sink.lastUsedNanos = now;
         }
-        IdRangeSet live = log.state().liveIds(survey.from(), MessageId.LAST);
+        IdRangeSet live = log.state().queue().live().ids(survey.from(), MessageId.LAST, ReplicaDiff.MAX_ID_RANGES);
         IdRangeSet pageIds = live.slice(0, ReplicaDiff.MAX_ID_RANGES);
         return new QueueCopyResponse.LiveIds(
                 survey.from(),
