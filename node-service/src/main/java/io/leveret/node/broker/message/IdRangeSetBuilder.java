@@ -46,6 +46,11 @@ public final class IdRangeSetBuilder {
         return this;
     }
 
+    /** Adds an id that follows the one added last, together with all ids between the two if they have the same epoch. */
+    public IdRangeSetBuilder extendTo(long epoch, long index) {
+        return add(epoch, length > 0 && ranges[length - 2] == epoch ? ranges[length - 1] + 1 : index, index);
+    }
+
     public boolean isEmpty() {
         return length == 0;
     }

@@ -419,7 +419,7 @@ public final class QueueLeader {
         long count = readySet.queuedCount();
         if (count > 0) {
             components.deliveryCounter.flush();
-            settleBatch.remove(readySet.queuedIds(), MessageOutcome.PURGED);
+            settleBatch.remove(readySet.queuedIds(SettleBatch.MAX_RANGES), MessageOutcome.PURGED);
             components.retries.compact();
             components.flow.update();
         }

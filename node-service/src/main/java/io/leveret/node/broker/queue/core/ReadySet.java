@@ -197,15 +197,23 @@ final class ReadySet {
         cursor(live.priority(id)).rewindTo(id.epoch(), id.index());
     }
 
-    /** Returns the ids of all ready and retrying messages. */
-    IdRangeSet queuedIds() {
+    /**
+     * Returns the ids of all ready and retrying messages, and of no other message in the queue. After so many ranges,
+     * a range includes the unused ids between its messages, so that only unacked messages make the set longer.
+     */
+    IdRangeSet queuedIds(int maxExactRanges) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
+        boolean wasQueued = false;
         while (live.find(cursor)) {
             LiveChunk chunk = live.chunkAt(cursor);
-            if (chunk.isReady(cursor.slot) || chunk.hasFlag(cursor.slot, LiveMessage.RETRYING)) {
+            boolean isQueued = chunk.isReady(cursor.slot) || chunk.hasFlag(cursor.slot, LiveMessage.RETRYING);
+            if (isQueued && wasQueued && builder.rangeCount() >= maxExactRanges) {
+                builder.extendTo(cursor.epoch, cursor.index);
+            } else if (isQueued) {
                 builder.add(cursor.epoch, cursor.index);
             }
+            wasQueued = isQueued;
             live.skip(cursor);
         }
         return builder.build();

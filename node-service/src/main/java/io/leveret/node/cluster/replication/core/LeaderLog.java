@@ -60,7 +60,11 @@ public final class LeaderLog implements QueueLog {
     public MessageId append(QueueEvent event) {
         MessageId id = nextId();
         if (event instanceof QueueEvent.Purged purged) {
-            IdRangeSet excludedIds = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
+            IdRangeSet excludedIds = new IdRangeSet();
+            IdRangeSet.range(MessageId.ZERO, id)
+                    .minus(purged.ids())
+                    .forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> excludedIds.addAll(
+                            state.liveIds(new MessageId(fromEpoch, fromIndex), new MessageId(toEpoch, toIndex))));
             if (isReplicated.getAsBoolean()) {
                 // Do not purge messages that this replica never had: another cluster may hold their only copies.
                 excludedIds.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))

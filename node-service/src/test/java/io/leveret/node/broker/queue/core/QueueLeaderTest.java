@@ -6,6 +6,7 @@ import static io.leveret.node.broker.queue.core.LeaderFixture.passive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.BatchLimits;
@@ -445,5 +446,20 @@ class QueueLeaderTest {
             assertThat(figures.unackedBytes()).isEqualTo(2);
             assertThat(figures.consumers()).hasSize(1);
         });
+    }
+
+    @Test
+    void thePurgeOfScatteredIdsIsAShortEvent() {
+        int count = 3 * SettleBatch.MAX_RANGES;
+        for (int i = 0; i < count; i++) {
+            queue.publish("a");
+            queue.index++;
+        }
+        MessageId held = new MessageId(queue.epoch, queue.index - 101);
+        queue.inside(() -> assertThat(queue.leader.take(held)).isTrue());
+        queue.inside(() -> assertThat(queue.leader.purge()).isEqualTo(count - 1));
+        assertThat(queue.state.live().ids()).isEqualTo(IdRangeSet.of(held));
+        assertThat(queue.events).hasSize(1);
+        assertThat(queue.events.get(0).split(" ", -1).length).isEqualTo(SettleBatch.MAX_RANGES + 1);
     }
 }
