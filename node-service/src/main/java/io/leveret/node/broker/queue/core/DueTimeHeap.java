@@ -29,6 +29,10 @@ final class DueTimeHeap {
         return entries[2];
     }
 
+    boolean isFirst(long dueAtMillis, long epoch, long index) {
+        return size > 0 && firstDueAtMillis() == dueAtMillis && firstEpoch() == epoch && firstIndex() == index;
+    }
+
     void add(long dueAtMillis, long epoch, long index) {
         if (STRIDE * size == entries.length) {
             resize();

@@ -10,16 +10,20 @@ import io.leveret.node.broker.queue.RequeueState.Death;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.runtime.NodeClock;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back requeued messages until their retries are due. The due times are part of the replicated
  * {@link RequeueState}, from which each leader rebuilds its schedule. One timer serves the whole queue.
  *
- * <p>A message that stops retrying early, because it is purged, dropped or taken, leaves a stale entry in the schedule.
- * That is rebuilt when most of its entries are stale. Owned by the queue's executor.
+ * <p>A whole backlog may be retrying, so the schedule has no entry per message. Each block of {@link #BLOCK_IDS}
+ * consecutive ids has an entry that is due no later than its first retry. A message that stops retrying early, because
+ * it is purged, dropped or taken, may leave a stale entry. The schedule is rebuilt when most of its entries are stale.
+ * Owned by the queue's executor.
  */
 final class RetryScheduler {
+    private static final int BLOCK_IDS = 64;
     private static final int MIN_ENTRIES_TO_REBUILD = 64;
 
     private final NodeClock clock;
@@ -34,7 +38,7 @@ final class RetryScheduler {
     private @Nullable DelayedRetry retry;
     private long deliveryLimit = QueueSettings.NOT_COUNTED;
 
-    /** The entry with the latest due time, which may be stale. */
+    /** The message with the latest due time, which may no longer be retrying. */
     private MessageId lastId = MessageId.ZERO;
 
     private long lastDueAtMillis;
@@ -62,7 +66,6 @@ final class RetryScheduler {
         }
         retry = settings.retry();
         deliveryLimit = settings.deliveryLimit();
-        clearSchedule();
         state.requeueCounts().forEach((epoch, index, stored) -> {
             RequeueState requeues = limitDueTime(stored);
             if (!requeues.equals(stored)) {
@@ -73,6 +76,7 @@ final class RetryScheduler {
                 reschedule(epoch, index);
             }
         });
+        rebuildSchedule();
     }
 
     /** Limits a due time that stems from other settings, or from another clock, to the maximum delay. */
@@ -96,7 +100,7 @@ final class RetryScheduler {
         if (!mustWait(requeues)) {
             readySet.requeue(epoch, index, isRedelivered);
         } else if (readySet.holdForRetry(epoch, index)) {
-            addToSchedule(epoch, index, requeues);
+            addToSchedule(epoch, index, requeues.dueAtMillis());
         }
     }
 
@@ -115,12 +119,33 @@ final class RetryScheduler {
         return retry != null && requeues.dueAtMillis() > clock.currentTimeMillis();
     }
 
-    private void addToSchedule(long epoch, long index, RequeueState requeues) {
-        schedule.add(requeues.dueAtMillis(), epoch, index);
-        if (requeues.dueAtMillis() >= lastDueAtMillis) {
-            lastDueAtMillis = requeues.dueAtMillis();
+    private void addToSchedule(long epoch, long index, long dueAtMillis) {
+        updateLast(epoch, index, dueAtMillis);
+        // Searches backwards, because the previous message was usually requeued just before.
+        for (int distance = 1; distance < BLOCK_IDS; distance++) {
+            if (retryAt(epoch, blockStart(index) + Math.floorMod(index - distance, BLOCK_IDS)) <= dueAtMillis) {
+                return;
+            }
+        }
+        schedule.add(dueAtMillis, epoch, blockStart(index));
+    }
+
+    private void updateLast(long epoch, long index, long dueAtMillis) {
+        if (dueAtMillis >= lastDueAtMillis) {
+            lastDueAtMillis = dueAtMillis;
             lastId = new MessageId(epoch, index);
         }
+    }
+
+    private static long blockStart(long index) {
+        return index - index % BLOCK_IDS;
+    }
+
+    /** Returns the due time of a message, or {@link LiveMessage#NEVER} if it is not retrying. */
+    private long retryAt(long epoch, long index) {
+        return live.isRetrying(epoch, index)
+                ? state.requeueCounts().get(epoch, index).dueAtMillis()
+                : LiveMessage.NEVER;
     }
 
     /** Makes the due messages ready. Returns true if it stopped at the limit per turn. */
@@ -129,17 +154,42 @@ final class RetryScheduler {
             return false;
         }
         long now = clock.currentTimeMillis();
-        for (int remaining = limits.releasesPerTurn(); remaining > 0; remaining--) {
+        for (int remaining = limits.releasesPerTurn(); remaining > 0; ) {
             if (schedule.size() == 0 || schedule.firstDueAtMillis() > now) {
                 timer.scheduleAt(schedule.size() == 0 ? LiveMessage.NEVER : schedule.firstDueAtMillis());
                 return false;
             }
-            if (isFirstCurrent()) {
-                release(schedule.firstEpoch(), schedule.firstIndex());
-            }
-            schedule.removeFirst();
+            remaining -= Math.max(1, advanceFirst(remaining));
         }
         return true;
+    }
+
+    /**
+     * Releases up to so many messages that are due at the time of the first entry, and moves the entry to its block's
+     * next retry. Returns the number of released messages.
+     */
+    private int advanceFirst(int maxCount) {
+        long dueAtMillis = schedule.firstDueAtMillis();
+        long epoch = schedule.firstEpoch();
+        long start = schedule.firstIndex();
+        do {
+            schedule.removeFirst();
+        } while (schedule.isFirst(dueAtMillis, epoch, start));
+        int count = 0;
+        long next = LiveMessage.NEVER;
+        for (long index = start; index < start + BLOCK_IDS; index++) {
+            long retryAt = retryAt(epoch, index);
+            if (retryAt <= dueAtMillis && count < maxCount) {
+                release(epoch, index);
+                count++;
+            } else {
+                next = Math.min(next, retryAt);
+            }
+        }
+        if (next != LiveMessage.NEVER) {
+            schedule.add(next, epoch, start);
+        }
+        return count;
     }
 
     private void release(long epoch, long index) {
@@ -150,15 +200,6 @@ final class RetryScheduler {
         }
     }
 
-    private boolean isFirstCurrent() {
-        return isCurrent(schedule.firstEpoch(), schedule.firstIndex(), schedule.firstDueAtMillis());
-    }
-
-    private boolean isCurrent(long epoch, long index, long dueAtMillis) {
-        return live.isRetrying(epoch, index)
-                && state.requeueCounts().get(epoch, index).dueAtMillis() == dueAtMillis;
-    }
-
     /** Frees the memory of stale entries, if they are the majority. */
     void compact() {
         if (schedule.size() > 2 * live.retryingCount() + MIN_ENTRIES_TO_REBUILD) {
@@ -167,17 +208,24 @@ final class RetryScheduler {
     }
 
     private void rebuildSchedule() {
-        clearSchedule();
+        schedule.clear();
+        lastDueAtMillis = 0;
+        MessageCursor scheduledUpTo = new MessageCursor();
         state.requeueCounts().forEach((epoch, index, requeues) -> {
             if (live.isRetrying(epoch, index)) {
-                addToSchedule(epoch, index, requeues);
+                updateLast(epoch, index, requeues.dueAtMillis());
+                if (!scheduledUpTo.isAfter(epoch, index)) {
+                    schedule.add(firstRetryAt(epoch, blockStart(index)), epoch, blockStart(index));
+                    scheduledUpTo.moveTo(epoch, blockStart(index) + BLOCK_IDS);
+                }
             }
         });
     }
 
-    private void clearSchedule() {
-        schedule.clear();
-        lastDueAtMillis = 0;
+    private long firstRetryAt(long epoch, long start) {
+        return LongStream.range(start, start + BLOCK_IDS)
+                .map(index -> retryAt(epoch, index))
+                .reduce(LiveMessage.NEVER, Math::min);
     }
 
     /** Returns when a retrying message is due. */
@@ -190,15 +238,18 @@ final class RetryScheduler {
         if (live.retryingCount() == 0) {
             return QueueStatistics.Retries.NONE;
         }
-        if (!isCurrent(lastId.epoch(), lastId.index(), lastDueAtMillis)) {
+        if (retryAt(lastId.epoch(), lastId.index()) != lastDueAtMillis) {
             rebuildSchedule();
         }
-        while (!isFirstCurrent()) {
-            schedule.removeFirst();
+        while (firstRetryAt(schedule.firstEpoch(), schedule.firstIndex()) != schedule.firstDueAtMillis()) {
+            advanceFirst(0);
         }
-        MessageId firstId = new MessageId(schedule.firstEpoch(), schedule.firstIndex());
+        long first = schedule.firstDueAtMillis();
         return new QueueStatistics.Retries(
-                live.retryingCount(), live.retryingBytes(), dueAtMillis(firstId), dueAtMillis(lastId));
+                live.retryingCount(),
+                live.retryingBytes(),
+                first == RequeueState.NOT_DELAYED ? clock.currentTimeMillis() : first,
+                dueAtMillis(lastId));
     }
 
     void close() {

@@ -20,9 +20,11 @@ import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.core.LeaderFixture.Client;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,5 +279,52 @@ class RetrySchedulerTest {
         assertThat(client.got).hasSize(texts.length);
         assertThat(client.got.stream().map(got -> got.substring(got.indexOf(':') + 1, got.length() - 1)))
                 .isEqualTo(List.of(texts));
+    }
+
+    @Test
+    void theScheduleOfABacklogTakesNoMemoryPerMessage() {
+        int count = 200_000;
+        queue.publish(Collections.nCopies(count, "a").toArray(String[]::new));
+        for (int index = 1; index <= count; index++) {
+            queue.state.requeueCounts().set(queue.epoch, index, new RequeueState(1, start + 1_000 + index / 20));
+        }
+        LiveHeap heap = new LiveHeap();
+        queue.failOver(settings());
+        assertThat(heap.bytesPer(count)).isLessThan(3);
+        assertThat(queue.state.live().retryingCount()).isEqualTo(count);
+        queue.loop.advanceMillis(1_000 + count / 20);
+        assertThat(queue.state.live().readyCount()).isEqualTo(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2", "3"})
+    void eachOfManyMessagesBecomesReadyAtItsOwnTime(long seed) {
+        Random random = new Random(seed);
+        configure();
+        queue.publish(Collections.nCopies(300, "a").toArray(String[]::new));
+        Map<MessageId, Long> dueTimes = new HashMap<>();
+        for (int step = 1; step <= 3_000; step++) {
+            MessageId id = new MessageId(FIRST.epoch(), 1 + random.nextInt(300));
+            RequeueState requeues = new RequeueState(step, queue.loop.currentTimeMillis() + 1 + random.nextInt(100));
+            if (random.nextInt(30) == 0) {
+                queue.inside(() -> queue.leader.settle(IdRangeSet.of(id), MessageOutcome.DELETED));
+            } else {
+                queue.inside(() -> queue.leader.restoreRequeues(IdRangeSet.of(id), requeues));
+                dueTimes.put(id, requeues.dueAtMillis());
+            }
+            queue.loop.advanceMillis(random.nextInt(2));
+            LiveMessages live = queue.state.live();
+            dueTimes.entrySet()
+                    .removeIf(due -> due.getValue() <= queue.loop.currentTimeMillis() || !live.contains(due.getKey()));
+            assertThat(live.retryingCount()).isEqualTo(dueTimes.size());
+            if (step % 100 == 0) {
+                assertThat(query(() -> queue.leader.statistics().retries()))
+                        .isEqualTo(new QueueStatistics.Retries(
+                                dueTimes.size(),
+                                dueTimes.size(),
+                                Collections.min(dueTimes.values()),
+                                Collections.max(dueTimes.values())));
+            }
+        }
     }
 }
