@@ -10,6 +10,10 @@ final class DeadlineScanner {
     private static final Comparator<DueMessage> ORDER =
             Comparator.comparingLong(DueMessage::deadline).thenComparing(DueMessage::id);
 
+    private static final Comparator<LiveChunk> CHUNK_ORDER = Comparator.comparingLong(LiveChunk::earliestDeadline)
+            .thenComparingLong(chunk -> chunk.epoch)
+            .thenComparingLong(LiveChunk::firstIndex);
+
     private final LiveMessages live;
 
     DeadlineScanner(LiveMessages live) {
@@ -33,25 +37,34 @@ final class DeadlineScanner {
 
     /** Returns up to {@code maxCount} overdue messages, which are those with the earliest deadlines, in that order. */
     List<MessageId> findDue(long nowMillis, int maxCount) {
-        PriorityQueue<DueMessage> latestFirst = new PriorityQueue<>(ORDER.reversed());
-        long latest = nowMillis;
+        // In the order of their deadlines, the first few chunks have all results, however many messages are overdue.
+        PriorityQueue<LiveChunk> chunks = new PriorityQueue<>(CHUNK_ORDER);
         for (MessageCursor cursor = new MessageCursor(); live.findReady(cursor); live.skipChunk(cursor)) {
-            LiveChunk chunk = live.chunkAt(cursor);
-            if (chunk.earliestDeadline() <= latest) {
-                chunk.recomputeEarliestDeadline();
+            if (live.chunkAt(cursor).earliestDeadline() <= nowMillis) {
+                chunks.add(live.chunkAt(cursor));
             }
-            for (int slot = cursor.slot; slot < chunk.count && chunk.earliestDeadline() <= latest; slot++) {
-                if (chunk.isReady(slot) && chunk.deadline(slot) <= latest) {
+        }
+        PriorityQueue<DueMessage> latestFirst = new PriorityQueue<>(ORDER.reversed());
+        DueMessage limit = new DueMessage(nowMillis, MessageId.LAST);
+        for (LiveChunk chunk = chunks.poll(); chunk != null && mayPrecede(chunk, limit); chunk = chunks.poll()) {
+            chunk.recomputeEarliestDeadline();
+            for (int slot = chunk.first; slot < chunk.count; slot++) {
+                if (chunk.isReady(slot) && chunk.deadline(slot) <= limit.deadline) {
                     latestFirst.add(
                             new DueMessage(chunk.deadline(slot), new MessageId(chunk.epoch, chunk.indexAt(slot))));
                     if (latestFirst.size() > maxCount) {
                         latestFirst.remove();
-                        latest = latestFirst.element().deadline - 1;
+                        limit = latestFirst.element();
                     }
                 }
             }
         }
         return latestFirst.stream().sorted(ORDER).map(DueMessage::id).toList();
+    }
+
+    private static boolean mayPrecede(LiveChunk chunk, DueMessage limit) {
+        MessageId firstId = new MessageId(chunk.epoch, chunk.firstIndex());
+        return ORDER.compare(new DueMessage(chunk.earliestDeadline(), firstId), limit) <= 0;
     }
 
     private record DueMessage(long deadline, MessageId id) {}
