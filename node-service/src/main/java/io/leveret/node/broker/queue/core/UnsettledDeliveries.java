@@ -1,24 +1,24 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSetBuilder;
-import java.util.Arrays;
+import io.leveret.node.broker.message.LongRows;
 
 /**
- * Maps the unsettled delivery numbers of one subscription to message ids, in three parallel arrays sorted by number.
- * Most deliveries are settled in order. Entries settled out of order are removed when the arrays fill up, so the arrays
- * only grow when more than half of the entries are unsettled.
+ * Maps the unsettled delivery numbers of one subscription to message ids, in rows sorted by number. Most deliveries are
+ * settled in order. Entries settled out of order are removed once they are the majority. A subscription may hold a whole
+ * backlog, as a move does with the messages that it skips, and then needs about 4 bytes per delivery.
  */
 public final class UnsettledDeliveries {
-    private static final int INITIAL_CAPACITY = 2;
+    private static final int NUMBER = 0;
+    private static final int EPOCH = 1;
+    private static final int INDEX = 2;
+    private static final int COLUMNS = 3;
+
     private static final int MAX_RETAINED_CAPACITY = 1024;
-    /** Marks a settled entry in {@link #indexes}. Real message indexes start at 1. */
+    /** The index of a settled entry. Real message indexes start at 1. */
     private static final long SETTLED = 0;
 
-    private long[] numbers = new long[INITIAL_CAPACITY];
-    private long[] epochs = new long[INITIAL_CAPACITY];
-    private long[] indexes = new long[INITIAL_CAPACITY];
-    private int head;
-    private int end;
+    private LongRows rows = new LongRows(COLUMNS);
     private int count;
 
     public int count() {
@@ -27,30 +27,34 @@ public final class UnsettledDeliveries {
 
     /** Adds a delivery, whose number must be higher than all previous ones. */
     public void add(long number, long epoch, long index) {
-        if (end == numbers.length) {
-            compactOrGrow();
+        if (end() > 2 * count) {
+            removeSettled();
         }
-        numbers[end] = number;
-        epochs[end] = epoch;
-        indexes[end] = index;
-        end++;
+        rows.insert(end());
+        set(end() - 1, number, epoch, index);
         count++;
+    }
+
+    private void set(int slot, long number, long epoch, long index) {
+        rows.set(slot, NUMBER, number);
+        rows.set(slot, EPOCH, epoch);
+        rows.set(slot, INDEX, index);
     }
 
     /** Returns the first slot, settled or not, with at least this number, or {@link #end()} if there is none. */
     int slotOf(long number) {
-        if (head == end || number <= numbers[head]) {
-            return head;
+        if (end() == 0 || number <= number(0)) {
+            return 0;
         }
-        long guess = head + (number - numbers[head]);
-        if (guess < end && numbers[(int) guess] == number) {
+        long guess = number - number(0);
+        if (guess < end() && number((int) guess) == number) {
             return (int) guess;
         }
-        int low = head;
-        int high = end;
+        int low = 0;
+        int high = end();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (numbers[middle] < number) {
+            if (number(middle) < number) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -61,75 +65,59 @@ public final class UnsettledDeliveries {
 
     /** Returns the slot after the last entry. */
     int end() {
-        return end;
+        return rows.size();
     }
 
     long number(int slot) {
-        return numbers[slot];
+        return rows.get(slot, NUMBER);
     }
 
     boolean isUnsettled(int slot) {
-        return indexes[slot] != SETTLED;
+        return index(slot) != SETTLED;
     }
 
     long epoch(int slot) {
-        return epochs[slot];
+        return rows.get(slot, EPOCH);
     }
 
     long index(int slot) {
-        return indexes[slot];
+        return rows.get(slot, INDEX);
     }
 
     /** Marks an entry as settled. Slots remain valid until {@link #trim} is called. */
     void settle(int slot) {
-        indexes[slot] = SETTLED;
+        rows.set(slot, INDEX, SETTLED);
         count--;
     }
 
     /** Discards the settled entries at the front. Must be called after a series of {@link #settle} calls. */
     void trim() {
-        if (count == 0) {
-            head = 0;
-            end = 0;
-            if (numbers.length > MAX_RETAINED_CAPACITY) {
-                resize(INITIAL_CAPACITY);
-            }
-            return;
+        if (count == 0 && capacity() > MAX_RETAINED_CAPACITY) {
+            rows = new LongRows(COLUMNS);
         }
-        while (indexes[head] == SETTLED) {
-            head++;
+        int first = 0;
+        while (first < end() && !isUnsettled(first)) {
+            first++;
         }
+        rows.remove(0, first);
     }
 
-    private void compactOrGrow() {
+    private void removeSettled() {
         int writeSlot = 0;
-        for (int slot = head; slot < end; slot++) {
-            if (indexes[slot] != SETTLED) {
-                numbers[writeSlot] = numbers[slot];
-                epochs[writeSlot] = epochs[slot];
-                indexes[writeSlot] = indexes[slot];
-                writeSlot++;
+        for (int slot = 0; slot < end(); slot++) {
+            if (isUnsettled(slot)) {
+                set(writeSlot++, number(slot), epoch(slot), index(slot));
             }
         }
-        head = 0;
-        end = writeSlot;
-        if (writeSlot > numbers.length / 2) {
-            resize(2 * numbers.length);
-        }
-    }
-
-    private void resize(int length) {
-        numbers = Arrays.copyOf(numbers, length);
-        epochs = Arrays.copyOf(epochs, length);
-        indexes = Arrays.copyOf(indexes, length);
+        rows.remove(writeSlot, end());
     }
 
     /** Adds the ids of the unsettled entries in from..to to the builder, and returns their number. */
     public int collectIds(long from, long to, IdRangeSetBuilder builder) {
         int idCount = 0;
-        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
-            if (indexes[slot] != SETTLED) {
-                builder.add(epochs[slot], indexes[slot]);
+        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+            if (isUnsettled(slot)) {
+                builder.add(epoch(slot), index(slot));
                 idCount++;
             }
         }
@@ -143,17 +131,17 @@ public final class UnsettledDeliveries {
 
     /** Visits the unsettled entries in from..to. */
     public void forEach(long from, long to, Visitor visitor) {
-        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
-            if (indexes[slot] != SETTLED) {
-                visitor.visit(numbers[slot], epochs[slot], indexes[slot]);
+        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+            if (isUnsettled(slot)) {
+                visitor.visit(number(slot), epoch(slot), index(slot));
             }
         }
     }
 
     /** Removes the deliveries whose numbers are between {@code from} and {@code to}, inclusive. */
     public void settle(long from, long to) {
-        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
-            if (indexes[slot] != SETTLED) {
+        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+            if (isUnsettled(slot)) {
                 settle(slot);
             }
         }
@@ -162,25 +150,27 @@ public final class UnsettledDeliveries {
 
     /** Removes the deliveries above a number, so that their numbers may be added again. */
     public void removeAfter(long number) {
-        while (end > head && numbers[end - 1] > number) {
-            count -= indexes[--end] == SETTLED ? 0 : 1;
+        int first = number == Long.MAX_VALUE ? end() : slotOf(number + 1);
+        for (int slot = first; slot < end(); slot++) {
+            count -= isUnsettled(slot) ? 1 : 0;
         }
+        rows.remove(first, end());
         trim();
     }
 
     /** Returns a copy with at most so many deliveries. */
     public UnsettledDeliveries copyOldest(int maxCount) {
         UnsettledDeliveries copy = new UnsettledDeliveries();
-        for (int slot = head; slot < end && copy.count < maxCount; slot++) {
-            if (indexes[slot] != SETTLED) {
-                copy.add(numbers[slot], epochs[slot], indexes[slot]);
+        for (int slot = 0; slot < end() && copy.count < maxCount; slot++) {
+            if (isUnsettled(slot)) {
+                copy.add(number(slot), epoch(slot), index(slot));
             }
         }
         return copy;
     }
 
-    /** Returns the length of the arrays, which includes settled entries and determines the memory use. */
+    /** Returns the number of entries for which memory is allocated, including the settled ones. */
     int capacity() {
-        return numbers.length;
+        return rows.capacity();
     }
 }

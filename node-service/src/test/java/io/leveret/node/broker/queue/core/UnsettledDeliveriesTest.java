@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.IdRangeSetBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -56,5 +57,24 @@ class UnsettledDeliveriesTest {
         assertThat(deliveries.count()).isEqualTo(1);
         assertThat(deliveries.capacity()).isLessThanOrEqualTo(16);
         assertThat(deliveries.index(deliveries.slotOf(1))).isEqualTo(1);
+    }
+
+    @Test
+    void aWholeBacklogTakesAFewBytesPerDelivery() {
+        int count = 1_000_000;
+        LiveHeap heap = new LiveHeap();
+        UnsettledDeliveries deliveries = new UnsettledDeliveries();
+        for (long number = 1; number <= count; number++) {
+            deliveries.add(number, 7, 3 * number);
+        }
+        assertThat(heap.bytesPer(count)).isLessThan(6);
+
+        deliveries.settle(10, count - 10);
+        deliveries.add(count + 1, 8, 1);
+        deliveries.removeAfter(count - 8);
+        deliveries.settle(1, 8);
+        IdRangeSetBuilder ids = new IdRangeSetBuilder();
+        assertThat(deliveries.collectIds(1, Long.MAX_VALUE, ids)).isEqualTo(deliveries.count());
+        assertThat(ids.build()).hasToString("[7/27 7/2999973 7/2999976]");
     }
 }
