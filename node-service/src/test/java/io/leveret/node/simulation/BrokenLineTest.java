@@ -36,8 +36,8 @@ class BrokenLineTest {
             new Line(
                     "a floor forgets one number too many",
                     CORE + "DedupeChannel.java",
-                    "numbers[head] < floor && epochs",
-                    "numbers[head] <= floor && epochs",
+                    "number(first) < floor && epoch",
+                    "number(first) <= floor && epoch",
                     15),
             new Line(
                     "a checkpoint is without the tail",

@@ -102,7 +102,9 @@ public final class LongRows {
     /** Removes the rows from {@code from} (inclusive) to {@code until} (exclusive). Shifts the shorter side. */
     public void remove(int from, int until) {
         int length = (until - from) * width;
-        if (pages != null) {
+        if (length == 0) {
+            return;
+        } else if (pages != null) {
             pages.remove(from, until);
         } else if (from < size - until) {
             System.arraycopy(values, head, values, head + length, from * width);
@@ -122,7 +124,7 @@ public final class LongRows {
         return pages == null ? values.length / width : size;
     }
 
-    LongRows copy() {
+    public LongRows copy() {
         if (pages == null) {
             return new LongRows(width, Arrays.copyOfRange(values, head, head + size * width));
         }

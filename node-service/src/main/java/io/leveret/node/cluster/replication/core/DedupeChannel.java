@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.LongRows;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -9,12 +10,15 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the publish numbers of one channel to message ids, for the publishes that may still be resent. Stored in ring
- * buffers sorted by number, since numbers are nearly always added at the high end and removed at the low end.
+ * Maps the publish numbers of one channel to message ids, for the publishes that may still be resent. Stored in rows
+ * sorted by number, since numbers are nearly always added at the high end and removed at the low end. A merge adds a row
+ * for each message of a backlog, which then takes about 4 bytes.
  */
 final class DedupeChannel {
-    /** Small, because a wide fanout has one table per channel and queue, usually with a single entry. */
-    private static final int INITIAL_CAPACITY = 1;
+    private static final int NUMBER = 0;
+    private static final int EPOCH = 1;
+    private static final int INDEX = 2;
+    private static final int COLUMNS = 3;
 
     private static final int MIN_COMPACTION_THRESHOLD = 16;
 
@@ -24,11 +28,7 @@ final class DedupeChannel {
     /** Whether the channel is closed. Its entries are then kept only to detect duplicates in a pending merge. */
     boolean isClosed;
 
-    private long[] numbers = new long[INITIAL_CAPACITY];
-    private long[] epochs = new long[INITIAL_CAPACITY];
-    private long[] indexes = new long[INITIAL_CAPACITY];
-    private int head;
-    private int count;
+    private LongRows rows = new LongRows(COLUMNS);
     /** Entry count that triggers the next full scan in {@link #trim}. Doubled each time, for amortised O(1) cost. */
     private int compactionThreshold = MIN_COMPACTION_THRESHOLD;
 
@@ -37,32 +37,23 @@ final class DedupeChannel {
     }
 
     int count() {
-        return count;
+        return rows.size();
     }
 
     /** Adds an entry, or replaces the id if the number is already present. */
     void put(long number, long epoch, long index) {
-        int offset = count;
-        if (count > 0 && numbers[slot(count - 1)] >= number) {
-            int existing = binarySearch(number);
-            if (existing >= 0) {
-                epochs[slot(existing)] = epoch;
-                indexes[slot(existing)] = index;
-                return;
-            }
-            offset = -1 - existing;
+        int row = count() == 0 || number(count() - 1) < number ? -1 - count() : binarySearch(number);
+        if (row < 0) {
+            row = -1 - row;
+            rows.insert(row);
         }
-        if (count == numbers.length) {
-            grow();
-        }
-        for (int to = count; to > offset; to--) {
-            move(slot(to - 1), slot(to));
-        }
-        int slot = slot(offset);
-        numbers[slot] = number;
-        epochs[slot] = epoch;
-        indexes[slot] = index;
-        count++;
+        set(row, number, epoch, index);
+    }
+
+    private void set(int row, long number, long epoch, long index) {
+        rows.set(row, NUMBER, number);
+        rows.set(row, EPOCH, epoch);
+        rows.set(row, INDEX, index);
     }
 
     boolean contains(long number) {
@@ -72,30 +63,27 @@ final class DedupeChannel {
     /** Returns the message id that was assigned to the publish with this number, or null. */
     @Nullable
     MessageId get(long number) {
-        int offset = binarySearch(number);
-        return offset < 0 ? null : new MessageId(epochs[slot(offset)], indexes[slot(offset)]);
+        int row = binarySearch(number);
+        return row < 0 ? null : new MessageId(epoch(row), index(row));
     }
 
     void remove(long number) {
-        int offset = binarySearch(number);
-        if (offset < 0) {
-            return;
+        int row = binarySearch(number);
+        if (row >= 0) {
+            rows.remove(row, row + 1);
         }
-        for (int from = offset + 1; from < count; from++) {
-            move(slot(from), slot(from - 1));
-        }
-        count--;
     }
 
     /** Removes the publish numbers below {@code floor}, except those accepted before {@code frozenEpoch}. */
     void trim(long floor, long frozenEpoch) {
-        while (count > 0 && numbers[head] < floor && epochs[head] >= frozenEpoch) {
-            head = (head + 1) & (numbers.length - 1);
-            count--;
+        int first = 0;
+        while (first < count() && number(first) < floor && epoch(first) >= frozenEpoch) {
+            first++;
         }
-        if (frozenEpoch > 0 && count >= compactionThreshold) {
+        rows.remove(0, first);
+        if (frozenEpoch > 0 && count() >= compactionThreshold) {
             compact(floor, frozenEpoch);
-            compactionThreshold = Math.max(2 * count, MIN_COMPACTION_THRESHOLD);
+            compactionThreshold = Math.max(2 * count(), MIN_COMPACTION_THRESHOLD);
         }
     }
 
@@ -106,18 +94,20 @@ final class DedupeChannel {
     /** Removes the publish numbers that fail the predicate, except those accepted before {@code frozenEpoch}. */
     void retainIf(LongPredicate shouldRetain, long frozenEpoch) {
         int retainedCount = 0;
-        for (int offset = 0; offset < count; offset++) {
-            int from = slot(offset);
-            if (shouldRetain.test(numbers[from]) || epochs[from] < frozenEpoch) {
-                move(from, slot(retainedCount++));
+        for (int row = 0; row < count(); row++) {
+            if (shouldRetain.test(number(row)) || epoch(row) < frozenEpoch) {
+                if (retainedCount < row) {
+                    set(retainedCount, number(row), epoch(row), index(row));
+                }
+                retainedCount++;
             }
         }
-        count = retainedCount;
+        rows.remove(retainedCount, count());
     }
 
     void forEach(BiConsumer<Long, MessageId> visitor) {
-        for (int offset = 0; offset < count; offset++) {
-            visitor.accept(numbers[slot(offset)], new MessageId(epochs[slot(offset)], indexes[slot(offset)]));
+        for (int row = 0; row < count(); row++) {
+            visitor.accept(number(row), new MessageId(epoch(row), index(row)));
         }
     }
 
@@ -125,9 +115,7 @@ final class DedupeChannel {
         DedupeChannel other = new DedupeChannel(key);
         other.highestNumber = highestNumber;
         other.isClosed = isClosed;
-        for (int offset = 0; offset < count; offset++) {
-            other.put(numbers[slot(offset)], epochs[slot(offset)], indexes[slot(offset)]);
-        }
+        other.rows = rows.copy();
         return other;
     }
 
@@ -137,14 +125,11 @@ final class DedupeChannel {
         out.putVarint(key.channel());
         out.putVarint(highestNumber);
         out.putByte(isClosed ? 1 : 0);
-        out.putVarint(count);
-        long previousNumber = 0;
-        for (int offset = 0; offset < count; offset++) {
-            int slot = slot(offset);
-            out.putVarint(numbers[slot] - previousNumber);
-            out.putVarint(epochs[slot]);
-            out.putVarint(indexes[slot]);
-            previousNumber = numbers[slot];
+        out.putVarint(count());
+        for (int row = 0; row < count(); row++) {
+            out.putVarint(number(row) - (row == 0 ? 0 : number(row - 1)));
+            out.putVarint(epoch(row));
+            out.putVarint(index(row));
         }
     }
 
@@ -168,10 +153,10 @@ final class DedupeChannel {
     /** Returns the index of the number, or {@code -1 - insertionPoint} if it is absent. */
     private int binarySearch(long number) {
         int low = 0;
-        int high = count - 1;
+        int high = count() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            long middleNumber = numbers[slot(middle)];
+            long middleNumber = number(middle);
             if (middleNumber == number) {
                 return middle;
             }
@@ -184,28 +169,15 @@ final class DedupeChannel {
         return -1 - low;
     }
 
-    private int slot(int offset) {
-        return (head + offset) & (numbers.length - 1);
+    private long number(int row) {
+        return rows.get(row, NUMBER);
     }
 
-    private void move(int from, int to) {
-        numbers[to] = numbers[from];
-        epochs[to] = epochs[from];
-        indexes[to] = indexes[from];
+    private long epoch(int row) {
+        return rows.get(row, EPOCH);
     }
 
-    private void grow() {
-        numbers = growRing(numbers);
-        epochs = growRing(epochs);
-        indexes = growRing(indexes);
-        head = 0;
-    }
-
-    private long[] growRing(long[] ring) {
-        long[] larger = new long[2 * ring.length];
-        int headLength = ring.length - head;
-        System.arraycopy(ring, head, larger, 0, headLength);
-        System.arraycopy(ring, 0, larger, headLength, head);
-        return larger;
+    private long index(int row) {
+        return rows.get(row, INDEX);
     }
 }

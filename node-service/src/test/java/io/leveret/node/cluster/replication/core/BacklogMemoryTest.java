@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.queue.core.LiveHeap;
+import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueFixtures;
@@ -105,5 +107,22 @@ class BacklogMemoryTest {
         assertThat(heap.bytesPer(2 * MESSAGES)).isLessThan(8);
         assertThat(missingOnLeader.equals(live.ids())).isTrue();
         assertThat(mirror.knownIds().size()).isEqualTo(MESSAGES);
+    }
+
+    @Test
+    void aMergeRemembersItsPublishesInAFewBytesEach() {
+        LiveHeap heap = new LiveHeap();
+        for (int number = 1; number <= MESSAGES; number++) {
+            MessageId id = new MessageId(0, number);
+            PublishId publishId = new PublishId(1, 1, 1, number);
+            state.apply(new ReplicaRecord.Merged(
+                    nextId(), new MessageCopy(id, MESSAGE, publishId, true, 0, LiveMessage.NEVER)));
+            live.setPosition(id, number);
+            live.detach(id);
+            state.commit(state.end(), entry -> {}, event -> {});
+        }
+        DedupeTables forCut = state.dedupeForCut();
+        assertThat(heap.bytesPer(MESSAGES)).as("including the messages").isLessThan(26);
+        assertThat(forCut.acceptedId(new PublishId(1, 1, 1, 1_234))).isEqualTo(new MessageId(0, 1_234));
     }
 }
