@@ -1,11 +1,13 @@
 package io.leveret.node.conservation;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
@@ -68,6 +70,13 @@ final class Cluster implements Liveness {
         return nodes.stream().filter(Node::isRunning).toList();
     }
 
+    Node thirdNode(Node first, Node second) {
+        return nodes.stream()
+                .filter(node -> node != first && node != second)
+                .findAny()
+                .orElseThrow();
+    }
+
     @Nullable
     QueuePlacement placement(QueueSpec queue) {
         return metadata.image().placement(queue.qualifiedName());
@@ -76,8 +85,26 @@ final class Cluster implements Liveness {
     /** Returns the running node that leads the queue, or null. */
     @Nullable
     Node leader(QueueSpec queue) {
-        QueuePlacement placement = placement(queue);
+        return leader(queue.qualifiedName());
+    }
+
+    @Nullable
+    Node leader(QueueName queue) {
+        QueuePlacement placement = metadata.image().placement(queue);
         return placement == null ? null : findRunning(placement.leader());
+    }
+
+    /** Returns the node that will lead the queue if its leader fails now, or null. */
+    @Nullable
+    Node successor(QueueName queue) {
+        Node leader = leader(queue);
+        ClusterImage image = metadata.image();
+        return leader == null
+                ? null
+                : findRunning(image.apply(image.index() + 1, new ClusterCommand.NodeDown(leader.name, leader.boot))
+                        .image()
+                        .placement(queue)
+                        .leader());
     }
 
     private @Nullable Node findRunning(@Nullable NodeName name) {

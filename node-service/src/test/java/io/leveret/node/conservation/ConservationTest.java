@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A queue's own rules never lose or block a message. See docs/internals/testing.md, "Conservation". */
+/** A queue's own rules never lose, block, repeat or reorder a message. See docs/internals/testing.md, "Conservation". */
 class ConservationTest {
     private static final Seeds SEEDS = new Seeds(ConservationTest.class, "conservation", 150);
     private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("io.leveret");
@@ -46,10 +46,14 @@ class ConservationTest {
         Set<String> reasons = new TreeSet<>();
         Set<MessageOutcome> outcomes = EnumSet.noneOf(MessageOutcome.class);
         int exactlyCheckedQueues = 0;
+        int flaggedRepeats = 0;
+        int orderedAcrossFailovers = 0;
         for (long seed : SEEDS.all()) {
             History history = run(seed);
             outcomes.addAll(history.countedOutcomes);
             exactlyCheckedQueues += history.exactlyCheckedQueues;
+            flaggedRepeats += history.flaggedRepeats;
+            orderedAcrossFailovers += history.orderedAcrossFailovers;
             history.publications.stream()
                     .flatMap(message -> message.deliveries.stream())
                     .flatMap(delivery -> delivery.deaths.stream())
@@ -58,6 +62,8 @@ class ConservationTest {
         if (SEEDS.all().size() >= SEEDS.usualRounds()) {
             assertThat(reasons).containsExactly("delivery_limit", "expired", "maxlen", "rejected");
             assertThat(exactlyCheckedQueues).isPositive();
+            assertThat(flaggedRepeats).isPositive();
+            assertThat(orderedAcrossFailovers).isPositive();
             assertThat(outcomes)
                     .map(MessageOutcome::word)
                     .contains("acked", "dead_lettered", "expired", "maxlen", "refused", "duplicate");

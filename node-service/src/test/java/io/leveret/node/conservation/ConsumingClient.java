@@ -24,6 +24,11 @@ final class ConsumingClient implements Subscriber {
             return new Behavior(dice.pick(0, 65_535), dice.pick(0, 0, 20), List.of(Settlement.ACK));
         }
 
+        /** Acks one message at a time, so that a full queue has room only now and then. */
+        static Behavior slow(Dice dice) {
+            return new Behavior(1, dice.pick(0, 2, 30), List.of(Settlement.ACK));
+        }
+
         static Behavior failing(Dice dice) {
             return new Behavior(
                     dice.pick(0, 1, 10),
@@ -41,6 +46,7 @@ final class ConsumingClient implements Subscriber {
     private final Behavior behavior;
     private final Dice dice;
     private final SerialExecutor executor;
+    private final int index;
     private CompletionStage<Subscription> subscription;
     private boolean isClosed;
 
@@ -51,6 +57,8 @@ final class ConsumingClient implements Subscriber {
         this.behavior = behavior;
         this.dice = dice;
         this.executor = dice.pick(node.loops);
+        this.index = history.of(queue).consumers.size();
+        history.of(queue).consumers.add(new History.Period(history.now()));
     }
 
     CompletionStage<Subscription> subscribe() {
@@ -66,7 +74,9 @@ final class ConsumingClient implements Subscriber {
     @Override
     public void deliver(long number, Message content, boolean isRedelivered) {
         Publication message = history.publications.get(Publication.idOf(content));
-        Delivery delivery = new Delivery(queue, Publication.deathsOf(content), history.now());
+        Delivery delivery =
+                new Delivery(message, queue, index, Publication.deathsOf(content), isRedelivered, history.now());
+        history.deliveries.add(delivery);
         message.deliveries.add(delivery);
         Settlement settlement =
                 message.deliveries.size() >= MAX_DELIVERIES ? Settlement.ACK : dice.pick(behavior.settlements);
@@ -84,6 +94,7 @@ final class ConsumingClient implements Subscriber {
     void close() {
         isClosed = true;
         history.of(queue).closedConsumers++;
+        history.of(queue).consumers.get(index).end = history.now() + History.PROPAGATION_MILLIS;
         history.interruptCredit(queue);
         subscription.thenAccept(open -> executor.execute(open::close));
     }

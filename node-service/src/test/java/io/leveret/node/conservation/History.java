@@ -21,10 +21,14 @@ final class History {
     final List<Period> outages = new ArrayList<>();
     /** The beginning of each outage, in which work in progress may be lost or repeated. */
     final List<Period> failovers = new ArrayList<>();
+    /** All deliveries, in the order in which consumers received them. */
+    final List<Publication.Delivery> deliveries = new ArrayList<>();
 
-    // What the OutcomeChecker has covered. Not an input of the model.
+    // What the checkers have covered. Not an input of the model.
     final Set<MessageOutcome> countedOutcomes = EnumSet.noneOf(MessageOutcome.class);
     int exactlyCheckedQueues;
+    int flaggedRepeats;
+    int orderedAcrossFailovers;
 
     private final List<QueueHistory> byQueue;
     private final List<String> steps = new ArrayList<>();
@@ -42,6 +46,11 @@ final class History {
         boolean endsAfter(Publication message) {
             return end >= message.publishedAt;
         }
+
+        /** Whether this overlaps the time from the message's publish until the given one. */
+        boolean overlaps(Publication message, long until) {
+            return start <= until && endsAfter(message);
+        }
     }
 
     record Move(Predicate<Publication> selection, List<QueueSpec> destinations) {}
@@ -58,6 +67,8 @@ final class History {
         long creditSince = Publication.NEVER;
         /** Each closed consumer may have requeued messages that were still on their way to it. */
         int closedConsumers;
+        /** The period in which each consumer was attached. */
+        final List<Period> consumers = new ArrayList<>();
     }
 
     History(List<QueueSpec> queues, Scheduler scheduler) {
@@ -83,6 +94,31 @@ final class History {
     /** Whether the queue keeps the dead letters that would cycle without a rejection. */
     boolean keepsCycles(QueueSpec queue) {
         return queue.isAtLeastOnce() && isInRing(queue);
+    }
+
+    QueueSpec queueOf(Publication.Death death) {
+        return queues.stream()
+                .filter(queue -> queue.name().equals(death.queue()))
+                .findAny()
+                .orElseThrow();
+    }
+
+    boolean mayHaveMoved(Publication message) {
+        return byQueue.stream()
+                .flatMap(queue -> queue.moves.stream())
+                .anyMatch(move -> move.selection().test(message));
+    }
+
+    boolean wasAbsent(QueueSpec queue, Publication message) {
+        return of(queue).absences.stream().anyMatch(absence -> absence.endsAfter(message));
+    }
+
+    boolean hadFailover(Publication message, long until) {
+        return failovers.stream().anyMatch(failover -> failover.overlaps(message, until));
+    }
+
+    boolean hadOutage(Publication message, long until) {
+        return outages.stream().anyMatch(outage -> outage.overlaps(message, until));
     }
 
     long now() {

@@ -27,11 +27,11 @@ final class InMemoryTransport implements PeerTransport {
     private final NodeName name;
     private final long boot;
     private final List<SerialExecutor> loops;
-    private final Supplier<SerialExecutor> wires;
+    private final Supplier<Scheduler.Loop> wires;
     private int linkCount;
 
     /** @param wires creates the executor that delays the outgoing frames of a link */
-    InMemoryTransport(NodeName name, long boot, List<SerialExecutor> loops, Supplier<SerialExecutor> wires) {
+    InMemoryTransport(NodeName name, long boot, List<SerialExecutor> loops, Supplier<Scheduler.Loop> wires) {
         this.name = name;
         this.boot = boot;
         this.loops = loops;
@@ -43,6 +43,13 @@ final class InMemoryTransport implements PeerTransport {
         Link remote = peer.new Link(this);
         local.open(remote);
         remote.open(local);
+    }
+
+    /** Holds the frames of a link in both directions, as an outage does that the link survives. */
+    void interrupt(NodeName peer, long millis) {
+        Link link = links.get(peer);
+        link.wire.freeze(millis);
+        link.remote.wire.freeze(millis);
     }
 
     /** Closes the peers' ends of all links, as the exit of this process does. */
@@ -73,7 +80,7 @@ final class InMemoryTransport implements PeerTransport {
     private final class Link implements PeerLink {
         private final int number = ++linkCount;
         private final SerialExecutor executor = loops.get(number % loops.size());
-        private final SerialExecutor wire = wires.get();
+        private final Scheduler.Loop wire = wires.get();
         private final InMemoryTransport peer;
         private Link remote;
         private boolean isOpen = true;

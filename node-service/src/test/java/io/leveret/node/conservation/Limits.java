@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The internal limits of a seed. None of them may change what happens to a message. */
 record Limits(BatchLimits batches, long poolBytes, long residentBytes) {
-    private static final Limits DEFAULT = new Limits(BatchLimits.DEFAULT, 64 << 20, 64 << 20);
+    static final Limits DEFAULT = new Limits(BatchLimits.DEFAULT, 64 << 20, 64 << 20);
 
     static Limits draw(Dice dice) {
         return dice.oneIn(6)

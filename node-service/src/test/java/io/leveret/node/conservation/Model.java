@@ -37,8 +37,8 @@ final class Model {
             case CONFIRMED ->
                 message.isDelayed() ? search.offer(queue, 0) : search.enter(queue, 0) || isDuplicate(message);
             case NACKED -> mayHaveFailed(message) || (!message.isDelayed() && isRefusalExplained(message));
-            case UNROUTABLE -> wasAbsent(queue, message);
-            case PENDING -> hadOutage(message, history.now());
+            case UNROUTABLE -> history.wasAbsent(queue, message);
+            case PENDING -> history.hadOutage(message, history.now());
         };
     }
 
@@ -47,7 +47,7 @@ final class Model {
         if (queue.hasOverflow("reject-publish-dlx")) {
             return mayBeFull(queue, message)
                     && (new Search(message).enter(queue, 0)
-                            || hadFailover(message, message.resultAt + History.PROPAGATION_MILLIS));
+                            || history.hadFailover(message, message.resultAt + History.PROPAGATION_MILLIS));
         }
         return mayRefuse(queue, message);
     }
@@ -57,7 +57,7 @@ final class Model {
     }
 
     private boolean mayHaveFailed(Publication message) {
-        return hadOutage(message, message.resultAt) || wasAbsent(message.queue, message);
+        return history.hadOutage(message, message.resultAt) || history.wasAbsent(message.queue, message);
     }
 
     /** Returns why one of the message's deliveries should not have happened, or null. */
@@ -81,12 +81,12 @@ final class Model {
     }
 
     private boolean isPermitted(Death death, Publication message) {
-        QueueSpec queue = queueOf(death);
+        QueueSpec queue = history.queueOf(death);
         return switch (death.reason()) {
             case "expired" -> mayExpire(queue, message);
             case "maxlen" -> mayBeFull(queue, message);
             case "delivery_limit" -> mayExceedDeliveryLimit(queue, message);
-            default -> message.wasSettled(queue, Settlement.REJECT) || mayHaveMoved(message);
+            default -> message.wasSettled(queue, Settlement.REJECT) || history.mayHaveMoved(message);
         };
     }
 
@@ -104,8 +104,8 @@ final class Model {
             case MAXLEN -> drops && mayBeFull(queue, message);
             case REJECTED -> drops && message.wasSettled(queue, Settlement.REJECT);
             case DELIVERY_LIMIT -> drops && mayExceedDeliveryLimit(queue, message);
-            case CYCLE -> isAtMostOnce && (history.isInRing(queue) || mayHaveMoved(message));
-            case TARGET_MISSING -> isAtMostOnce && targets.allMatch(target -> wasAbsent(target, message));
+            case CYCLE -> isAtMostOnce && (history.isInRing(queue) || history.mayHaveMoved(message));
+            case TARGET_MISSING -> isAtMostOnce && targets.allMatch(target -> history.wasAbsent(target, message));
             case TARGET_FULL -> isAtMostOnce && targets.anyMatch(target -> mayBeFull(target, message));
             case REFUSED -> mayBeFull(queue, message);
             case DUPLICATE -> queue.isDeduplicating();
@@ -115,21 +115,14 @@ final class Model {
         };
     }
 
-    private QueueSpec queueOf(Death death) {
-        return history.queues.stream()
-                .filter(queue -> queue.name().equals(death.queue()))
-                .findAny()
-                .orElseThrow();
-    }
-
     /** Failovers, moves and redeclared queues may duplicate a message. Nothing else may. */
     private boolean isRepeated(Publication message, Delivery first, Delivery second) {
         return first.isFinal()
                 && first.queue.equals(second.queue)
                 && first.deaths.equals(second.deaths)
-                && !hadFailover(message, first.settledAt + History.PROPAGATION_MILLIS)
-                && !mayHaveMoved(message)
-                && history.queues.stream().noneMatch(queue -> wasAbsent(queue, message));
+                && !history.hadFailover(message, first.settledAt + History.PROPAGATION_MILLIS)
+                && !history.mayHaveMoved(message)
+                && history.queues.stream().noneMatch(queue -> history.wasAbsent(queue, message));
     }
 
     private boolean isDuplicate(Publication message) {
@@ -151,9 +144,9 @@ final class Model {
         if (original.publishedAt > copy.resultAt) {
             return false;
         } else if (original.isDelayed()
-                || mayHaveMoved(original)
+                || history.mayHaveMoved(original)
                 || history.isInRing(queue)
-                || hadOutage(original, copy.resultAt)) {
+                || history.hadOutage(original, copy.resultAt)) {
             return true; // it may have entered the queue at any time, and a quorum queue may have made it persistent
         }
         long windowMillis = queue.limit("x-cache-ttl");
@@ -189,7 +182,7 @@ final class Model {
 
     /** Dead-lettering removes a message's own TTL, but a move keeps it. */
     private int ttlMillis(QueueSpec queue, Publication message) {
-        boolean hasOwnTtl = queue.equals(message.queue) || mayHaveMoved(message);
+        boolean hasOwnTtl = queue.equals(message.queue) || history.mayHaveMoved(message);
         return Math.min(queue.limit("x-message-ttl"), hasOwnTtl ? message.options.ttlMillis() : QueueSpec.UNLIMITED);
     }
 
@@ -211,24 +204,6 @@ final class Model {
                 .filter(delivery -> !delivery.isFinal())
                 .count();
         return requeues + history.of(queue).closedConsumers > queue.limit("x-delivery-limit");
-    }
-
-    private boolean mayHaveMoved(Publication message) {
-        return history.queues.stream()
-                .flatMap(queue -> history.of(queue).moves.stream())
-                .anyMatch(move -> move.selection().test(message));
-    }
-
-    private boolean wasAbsent(QueueSpec queue, Publication message) {
-        return history.of(queue).absences.stream().anyMatch(absence -> absence.endsAfter(message));
-    }
-
-    private boolean hadFailover(Publication message, long until) {
-        return history.failovers.stream().anyMatch(failover -> failover.start <= until && failover.endsAfter(message));
-    }
-
-    private boolean hadOutage(Publication message, long until) {
-        return history.outages.stream().anyMatch(outage -> outage.start <= until && outage.endsAfter(message));
     }
 
     /** A depth-first search for an explanation. Each method returns whether its step leads to one. */
@@ -280,12 +255,13 @@ final class Model {
             // A deleted queue loses its binding, so the remaining targets are sufficient.
             List<QueueSpec> missed =
                     targets.stream().filter(target -> !enter(target, diedIn)).toList();
-            return missed.size() < targets.size() && missed.stream().allMatch(target -> wasAbsent(target, message));
+            return missed.size() < targets.size()
+                    && missed.stream().allMatch(target -> history.wasAbsent(target, message));
         }
 
         /** The message is sent to the queue at most once. */
         boolean offer(QueueSpec queue, int diedIn) {
-            return enter(queue, diedIn) || wasAbsent(queue, message) || mayRefuse(queue, message);
+            return enter(queue, diedIn) || history.wasAbsent(queue, message) || mayRefuse(queue, message);
         }
     }
 }

@@ -124,7 +124,7 @@ final class Node {
         permissions = new PermissionChecker(new Permissions(store), (Creator) null);
     }
 
-    private SerialExecutor newThread(int maxLatencyMicros, Runnable afterBatch) {
+    private Scheduler.Loop newThread(int maxLatencyMicros, Runnable afterBatch) {
         Scheduler.Loop thread = scheduler.newLoop(maxLatencyMicros, afterBatch);
         threads.add(thread);
         return thread;
@@ -155,6 +155,10 @@ final class Node {
 
     void freeze(long millis) {
         threads.forEach(thread -> thread.freeze(millis));
+    }
+
+    void interruptLink(Node peer, long millis) {
+        transport.interrupt(peer.name, millis);
     }
 
     /** Cuts the node's power. */

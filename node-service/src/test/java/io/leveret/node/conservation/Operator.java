@@ -19,6 +19,7 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.replication.LeaderReader;
 import io.leveret.node.cluster.replication.LeaderTaker;
 import io.leveret.node.cluster.replication.LocalReplica;
@@ -31,12 +32,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Changes a cluster while it is under load, and records in the history what each change permits. */
 final class Operator {
     static final String DELAYED_EXCHANGE = "delayed";
+    static final QueueName DELAY_QUEUE = DelayQueue.nameFor(new ExchangeName(Cluster.VHOST, DELAYED_EXCHANGE));
 
     private final Cluster cluster;
     private final Scheduler scheduler;
@@ -45,6 +49,7 @@ final class Operator {
     /** When each unavailable plain queue lost its node. It cannot have accepted a message since. */
     private final Map<QueueSpec, Long> downSince = new HashMap<>();
 
+    private @Nullable Period interruption;
     private int moveCount;
 
     Operator(Cluster cluster, History history, Dice dice) {
@@ -58,15 +63,16 @@ final class Operator {
         return dice.pick(cluster.runningNodes()).vhost;
     }
 
-    void declareTopology() {
+    /** @param keepsUnacked decides {@code ha-keep-unacked} for each mirrored queue */
+    void declareTopology(BooleanSupplier keepsUnacked) {
         declareExchange(DELAYED_EXCHANGE, "x-delayed-message", Map.of("x-delayed-type", "direct"));
         for (QueueSpec queue : history.queues) {
             if (queue.targets().size() > 1) {
                 declareExchange(queue.name(), "fanout", Map.of());
             }
             if (queue.kind() == QueueSpec.Kind.MIRRORED) {
-                Map<String, Object> policy =
-                        Map.of("ha-mode", "all", "ha-sync-mode", "automatic", "ha-keep-unacked", dice.oneIn(3));
+                Map<String, Object> policy = Map.of(
+                        "ha-mode", "all", "ha-sync-mode", "automatic", "ha-keep-unacked", keepsUnacked.getAsBoolean());
                 cluster.define(new DefinitionChange.PutPolicy(
                         new PolicyDefinition(Cluster.VHOST, queue.name(), queue.name(), ApplyTo.QUEUES, 0, policy)));
             }
@@ -121,15 +127,27 @@ final class Operator {
                 () -> "mirrors are not in sync: " + cluster.metadata.image().placements());
     }
 
-    /** Stops a node once all mirrors are in sync, so that only the transient messages of plain queues may be lost. */
-    void stop(Node node) {
+    /** Restarts the stopped nodes, and waits until all mirrors are in sync. */
+    void repair() {
         restartNodes();
         awaitInSync();
-        boolean isGraceful = dice.oneIn(3);
+    }
+
+    /** Stops a node once all mirrors are in sync, so that only the transient messages of plain queues may be lost. */
+    void stop(Node node) {
+        repair();
+        stop(node, dice.oneIn(3));
+    }
+
+    /** Kills a node immediately. Each replicated queue must have another replica in sync. */
+    void kill(Node node) {
+        stop(node, false);
+    }
+
+    private void stop(Node node, boolean isGraceful) {
         history.log((isGraceful ? "stop " : "kill ") + node);
         history.outages.add(new Period(history.now()));
-        Period failover = new Period(history.now());
-        history.failovers.add(failover);
+        Period failover = beginFailover();
         List<QueueSpec> led = history.queues.stream()
                 .filter(queue -> cluster.leader(queue) == node)
                 .toList();
@@ -148,6 +166,14 @@ final class Operator {
         scheduler.advance(dice.pick(10, 100));
     }
 
+    /** A failover also loses what an interrupted link has held back. */
+    private Period beginFailover() {
+        boolean isInterrupted = interruption != null && interruption.end > history.now();
+        Period failover = new Period(isInterrupted ? interruption.start : history.now());
+        history.failovers.add(failover);
+        return failover;
+    }
+
     /** Freezes a node, without a failover, and returns when it has caught up. */
     void freeze(Node node) {
         int millis = dice.pick(300, 3000, 25_000);
@@ -160,19 +186,36 @@ final class Operator {
         outage.end = history.now();
     }
 
+    /** Interrupts the link between two nodes, which both keep running. Returns immediately. */
+    Period interruptLink(Node first, Node second, int millis) {
+        history.log("interrupt the link between " + first + " and " + second + " for " + millis + " ms");
+        history.queues.forEach(history::interruptCredit);
+        Period outage = new Period(history.now());
+        outage.end = history.now() + millis + History.PROPAGATION_MILLIS;
+        history.outages.add(outage);
+        interruption = outage;
+        first.interruptLink(second, millis);
+        return outage;
+    }
+
+    /** Replaces a running node as the leader of its replicated queues, as the Raft leader does with a silent one. */
+    void takeOver(Node node) {
+        history.log("take over the queues of " + node);
+        history.queues.forEach(history::interruptCredit);
+        beginFailover().end = history.now() + History.PROPAGATION_MILLIS;
+        cluster.metadata.apply(new ClusterCommand.TakeOver(node.name, node.boot));
+    }
+
     /** Cuts the power of all nodes, and restarts them. */
     void cutPower() {
         history.log("kill all nodes");
-        Period failover = new Period(history.now());
-        failover.end = history.now();
-        history.failovers.add(failover);
+        beginFailover().end = history.now();
         history.outages.add(new Period(history.now()));
         cluster.runningNodes().forEach(cluster::kill);
         history.queues.stream()
                 .filter(queue -> queue.kind() != QueueSpec.Kind.QUORUM)
                 .forEach(this::permitTransientLoss);
-        restartNodes();
-        awaitInSync();
+        repair();
     }
 
     private void permitTransientLoss(QueueSpec queue) {
@@ -192,8 +235,7 @@ final class Operator {
         Node target = dice.pick(cluster.runningNodes());
         history.log("move the leaders of " + queue + " and the delay queue to " + target);
         history.interruptCredit(queue);
-        QueueName delayQueue = DelayQueue.nameFor(new ExchangeName(Cluster.VHOST, DELAYED_EXCHANGE));
-        scheduler.await(target.placement.moveLeaders(List.of(queue.qualifiedName(), delayQueue), target.name));
+        scheduler.await(target.placement.moveLeaders(List.of(queue.qualifiedName(), DELAY_QUEUE), target.name));
     }
 
     void pause(QueueSpec queue) {
@@ -286,7 +328,6 @@ final class Operator {
         QueueReader reader = reader(queue);
         MessageTaker taker =
                 new LeaderTaker(leaderReplica(queue), cluster.placement(queue).epoch());
-        boolean hasPriorities = queue.arguments().containsKey("x-max-priority");
         return handle.counts()
                 .thenCompose(counts -> reader.list(Range.ALL, 0)
                         .thenApply(start -> request.isSelective()
@@ -297,7 +338,7 @@ final class Operator {
                                 : MoveSubject.of(
                                         handle,
                                         counts.ready(),
-                                        new MoveSubject.Backlog(start.until(), hasPriorities))));
+                                        new MoveSubject.Backlog(start.until(), queue.hasPriorities()))));
     }
 
     /** Records which messages the queue holds now, as the message browser shows them. */

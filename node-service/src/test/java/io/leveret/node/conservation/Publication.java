@@ -34,8 +34,13 @@ final class Publication {
 
     /** One delivery. {@code deaths} lists the {@code x-death} entries, which distinguish the copies of a message. */
     static final class Delivery {
+        final Publication message;
         final QueueSpec queue;
+        /** The index of its consumer among those of the queue. */
+        final int consumer;
+
         final List<Death> deaths;
+        final boolean isRedelivered;
         final long deliveredAt;
 
         @Nullable
@@ -43,9 +48,18 @@ final class Publication {
 
         long settledAt = NEVER;
 
-        Delivery(QueueSpec queue, List<Death> deaths, long deliveredAt) {
+        Delivery(
+                Publication message,
+                QueueSpec queue,
+                int consumer,
+                List<Death> deaths,
+                boolean isRedelivered,
+                long deliveredAt) {
+            this.message = message;
             this.queue = queue;
+            this.consumer = consumer;
             this.deaths = deaths;
+            this.isRedelivered = isRedelivered;
             this.deliveredAt = deliveredAt;
         }
 
@@ -55,7 +69,7 @@ final class Publication {
 
         @Override
         public String toString() {
-            return queue + " at " + deliveredAt + " " + deaths
+            return queue + "/" + consumer + " at " + deliveredAt + (isRedelivered ? " redelivered " : " ") + deaths
                     + (settlement == null ? "" : " " + settlement + " at " + settledAt);
         }
     }
@@ -63,6 +77,9 @@ final class Publication {
     record Death(String queue, String reason, long count) {}
 
     final int id;
+    /** The id of the first message of its channel. */
+    final int channel;
+
     final QueueSpec queue;
     final Options options;
     final long publishedAt;
@@ -70,8 +87,9 @@ final class Publication {
     Result result = Result.PENDING;
     long resultAt = NEVER;
 
-    Publication(int id, QueueSpec queue, Options options, long publishedAt) {
+    Publication(int id, int channel, QueueSpec queue, Options options, long publishedAt) {
         this.id = id;
+        this.channel = channel;
         this.queue = queue;
         this.options = options;
         this.publishedAt = publishedAt;
@@ -79,6 +97,10 @@ final class Publication {
 
     boolean isMarked() {
         return id % 2 == 0;
+    }
+
+    int priority() {
+        return id % 3;
     }
 
     boolean isDelayed() {
@@ -107,7 +129,7 @@ final class Publication {
         byte[] properties = MessageProperties.builder()
                 .headers(headers)
                 .deliveryMode(options.isPersistent ? 2 : 1)
-                .priority(id % 3)
+                .priority(priority())
                 .expiration(options.ttlMillis == QueueSpec.UNLIMITED ? null : String.valueOf(options.ttlMillis))
                 .toBytes();
         byte[] body = ByteBuffer.allocate(options.bodyBytes).putInt(id).array();

@@ -17,6 +17,7 @@ final class PublishingClient implements Publisher {
     private final SerialExecutor executor;
     private final PublishPath path;
     private final Map<Long, Publication> inFlight = new HashMap<>();
+    private int firstId = Integer.MAX_VALUE;
 
     PublishingClient(History history, Node node, SerialExecutor executor) {
         this.history = history;
@@ -34,7 +35,9 @@ final class PublishingClient implements Publisher {
     }
 
     private void publish(QueueSpec queue, Publication.Options options) {
-        Publication message = new Publication(history.publications.size(), queue, options, history.now());
+        int id = history.publications.size();
+        firstId = Math.min(firstId, id);
+        Publication message = new Publication(id, firstId, queue, options, history.now());
         history.publications.add(message);
         RoutedMessage routed = path.admit(message.toMessage());
         if (routed.queues().isEmpty()) {

@@ -41,7 +41,27 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
             }
             queues.add(draw(dice, i, List.copyOf(targets)));
         }
+        if (ringEnd < 0 && dice.oneIn(5)) {
+            queues.set(0, drawFanOut(dice));
+            queues.replaceAll(queue -> queue.index == 1 || queue.index == 2 ? queue.withLimit(dice) : queue);
+        }
         return queues;
+    }
+
+    /** Draws a first queue whose dead letters wait for the next two. */
+    private static QueueSpec drawFanOut(Dice dice) {
+        QueueSpec queue = draw(dice, 0, List.of(1, 2));
+        queue.arguments.put("x-dead-letter-strategy", "at-least-once");
+        return queue;
+    }
+
+    /** Returns this queue with a length limit at which it refuses messages, and which no TTL relieves. */
+    private QueueSpec withLimit(Dice dice) {
+        Map<String, Object> args = new TreeMap<>(arguments);
+        args.keySet().removeAll(List.of("x-max-length-bytes", "x-message-ttl"));
+        args.put("x-max-length", dice.pick(1, 3, 20));
+        args.put("x-overflow", "reject-publish");
+        return new QueueSpec(index, kind, args, targets);
     }
 
     private static QueueSpec draw(Dice dice, int index, List<Integer> targets) {
@@ -106,6 +126,10 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
 
     int limit(String argument) {
         return (int) arguments.getOrDefault(argument, UNLIMITED);
+    }
+
+    boolean hasPriorities() {
+        return arguments.containsKey("x-max-priority");
     }
 
     boolean hasLengthLimit() {

@@ -1,9 +1,11 @@
 package io.leveret.node.conservation;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.conservation.History.Period;
 import io.leveret.node.runtime.MessagePool;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +36,9 @@ final class Scenario {
         DELETE_QUEUE,
         DELETE_IF_EMPTY,
         DISRUPT_TARGET,
-        SEND_BACK
+        SEND_BACK,
+        ISOLATE_LEADER,
+        FILL_TARGETS
     }
 
     private static final int PROBE_COUNT = 3;
@@ -59,7 +63,7 @@ final class Scenario {
         try {
             history.log(cluster.limits.toString());
             cluster.start();
-            operator.declareTopology();
+            operator.declareTopology(() -> dice.oneIn(3));
             attachEagerConsumers(
                     history.queues.stream().filter(queue -> dice.oneIn(4)).toList());
             runSteps();
@@ -72,6 +76,7 @@ final class Scenario {
             drain(List.of());
             checkNothingRemains();
             checkDeliveries();
+            new SequenceChecker(history).check();
             new OutcomeChecker(cluster, history).checkFinalCounts();
             return history;
         } catch (AssertionError | CompletionException e) {
@@ -82,7 +87,7 @@ final class Scenario {
     /** Each seed uses few kinds of steps, because every disruption permits outcomes that could hide a bug. */
     private void runSteps() {
         List<Step> kinds = Stream.of(Step.values())
-                .filter(step -> dice.oneIn(step == Step.CONSUME ? 2 : 5))
+                .filter(step -> dice.oneIn(rarity(step)))
                 .toList();
         for (int remaining = dice.between(6, 20); remaining > 0; remaining--) {
             if (kinds.isEmpty() || dice.oneIn(2)) {
@@ -94,6 +99,16 @@ final class Scenario {
             new OutcomeChecker(cluster, history).checkBalances();
         }
         scheduler.advance(dice.pick(1000, 3000));
+    }
+
+    /** Returns one in how many seeds use the step. */
+    private int rarity(Step step) {
+        return switch (step) {
+            case CONSUME -> 2;
+            case ISOLATE_LEADER -> 3;
+            case FILL_TARGETS -> history.queues.get(0).targets().size() > 1 ? 2 : 5;
+            default -> 5;
+        };
     }
 
     private void runStep(Step step, QueueSpec queue) {
@@ -140,12 +155,21 @@ final class Scenario {
                 scheduler.advance(2500);
                 operator.startMove(pickTarget(pickTarget(queue)), queue, MoveRequest.MOVE);
             }
+            case ISOLATE_LEADER -> isolateLeader(preferReplicatedSource(queue));
+            case FILL_TARGETS -> fillTargets(queue.targets().size() > 1 ? queue : history.queues.get(0));
             default -> throw new IllegalArgumentException(step.name());
         }
     }
 
     private QueueSpec pickTarget(QueueSpec source) {
         return source.targets().isEmpty() ? source : history.queues.get(dice.pick(source.targets()));
+    }
+
+    private QueueSpec preferReplicatedSource(QueueSpec fallback) {
+        List<QueueSpec> sources = history.queues.stream()
+                .filter(queue -> queue.kind() != QueueSpec.Kind.PLAIN && queue.hasDeadLetterExchange())
+                .toList();
+        return sources.isEmpty() ? fallback : dice.pick(sources);
     }
 
     /** Lets dead letters wait for a stopped node, and then replaces their target or the leader of their source. */
@@ -163,6 +187,51 @@ final class Scenario {
         } else {
             operator.moveLeader(source);
         }
+    }
+
+    /**
+     * Cuts a leader off from a mirror, mostly its successor, while messages expire or fall due, and then usually replaces
+     * it. The publisher's node resends what is unconfirmed.
+     */
+    private void isolateLeader(QueueSpec queue) {
+        operator.repair();
+        scheduler.advance(History.PROPAGATION_MILLIS);
+        boolean isDelayed = queue.kind() == QueueSpec.Kind.PLAIN || dice.oneIn(3);
+        QueueName source = isDelayed ? Operator.DELAY_QUEUE : queue.qualifiedName();
+        Node leader = cluster.leader(source);
+        Node successor = cluster.successor(source);
+        if (leader == null || successor == null) {
+            return;
+        }
+        publishShortLived(queue, isDelayed);
+        scheduler.advance(dice.pick(0, 3, 30));
+        Node peer = dice.oneIn(4) ? cluster.thirdNode(leader, successor) : successor;
+        Period outage = operator.interruptLink(leader, peer, dice.pick(300, 3000, 25_000));
+        publishShortLived(queue, isDelayed);
+        scheduler.advance(dice.pick(5, 30, 100, 250));
+        if (dice.oneIn(2)) {
+            operator.kill(leader);
+            closeConsumers(consumer -> consumer.node == leader);
+        } else if (!dice.oneIn(4)) {
+            operator.takeOver(leader);
+        }
+        scheduler.advance(Math.max(0, outage.end - history.now()));
+    }
+
+    /** Fills one target before the dead letters arrive, and later makes room in one of them. */
+    private void fillTargets(QueueSpec source) {
+        publish(pickTarget(source));
+        scheduler.advance(dice.pick(0, 50));
+        publishShortLived(source, false);
+        scheduler.advance(dice.pick(10, 400, 3000));
+        consume(pickTarget(source), ConsumingClient.Behavior.slow(dice));
+    }
+
+    private void publishShortLived(QueueSpec queue, boolean isDelayed) {
+        int millis = dice.pick(0, 1, 20);
+        Publication.Options options = new Publication.Options(
+                !dice.oneIn(5), isDelayed ? QueueSpec.UNLIMITED : millis, isDelayed ? millis + 1 : 0, 4, null);
+        publish(queue, Collections.nCopies(dice.pick(5, 25, 60), options), dice.pick(0, 200, 5000));
     }
 
     private void stop(Node node) {
