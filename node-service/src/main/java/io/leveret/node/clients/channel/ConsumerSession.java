@@ -8,7 +8,6 @@ import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.DeliveryCounts;
 import io.leveret.node.clients.SendBuffer;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The channel's side of one consumer. Used on the connection's event loop. Its states are:
@@ -24,8 +23,6 @@ import java.util.concurrent.TimeUnit;
 final class ConsumerSession extends DeliverySession {
     /** A hold may last, and its buffer is outside the message pool. */
     private static final int MAX_HELD_BYTES = 4 << 10;
-
-    private static final long BARRIER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Host host;
     private final ConnectionContext context;
@@ -211,21 +208,18 @@ final class ConsumerSession extends DeliverySession {
     /** Gives back the deliveries that are still on their way to this paused consumer. */
     private void returnInFlight() {
         isReturning = true;
-        // The response follows all deliveries that the queue has sent before the pause. Unlike counts(), this
-        // query does not wait behind publishes under back-pressure.
-        context.executor()
-                .atEndOfBatch(() -> queue.demand(null)
-                        .whenCompleteAsync((demand, error) -> onBarrierCompleted(error == null), context.executor()));
+        new PauseBarrier(
+                        queue,
+                        context.executor(),
+                        options.consumerId(),
+                        () -> isCancelled || isClosed(),
+                        this::onReturned)
+                .start();
     }
 
-    private void onBarrierCompleted(boolean isSuccess) {
-        if (isSuccess || isCancelled || isClosed()) {
-            isReturning = false;
-            deliverBuffered();
-        } else {
-            // The leader may not have seen the pause yet, so more deliveries may follow.
-            context.executor().schedule(this::returnInFlight, BARRIER_RETRY_NANOS);
-        }
+    private void onReturned() {
+        isReturning = false;
+        deliverBuffered();
     }
 
     private void returnBuffered(Subscription subscription) {

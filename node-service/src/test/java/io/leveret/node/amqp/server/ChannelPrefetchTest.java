@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DeliverCallback;
+import io.leveret.node.LoggedLines;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -112,13 +113,17 @@ class ChannelPrefetchTest {
         assertThat(next()).isEqualTo("a");
         MemoryQueue queue = broker.queue("b");
         queue.demandFailures.set(2);
-        consume("b", false);
-        await().until(() -> queue.givenBack.get() > 0);
+        try (LoggedLines log = new LoggedLines()) {
+            consume("b", false);
+            await().until(() -> queue.givenBack.get() > 0);
 
-        channel.basicAck(1, false);
+            channel.basicAck(1, false);
 
-        assertThat(next()).isEqualTo("b");
-        assertThat(queue.demandFailures).hasValue(0);
+            assertThat(next()).isEqualTo("b");
+            assertThat(queue.demandFailures).hasValue(0);
+            log.await("stays paused until the leader of queue 'b' in vhost '/' responds: timed out");
+            log.await("no longer waits for the leader of queue 'b'");
+        }
     }
 
     @Test
