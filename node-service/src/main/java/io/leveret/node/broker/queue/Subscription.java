@@ -39,6 +39,13 @@ public interface Subscription {
     /** Stops deliveries permanently. Messages that were already delivered can still be acked or rejected. */
     void cancel();
 
+    /**
+     * Completes when the deliveries that were in flight at {@link #cancel} have arrived, or the queue is deleted. Fails
+     * with {@link QueueUnavailableException} if some may be lost, or are not there in time. Only for a no-ack
+     * subscription, whose deliveries cannot be requeued.
+     */
+    CompletionStage<Void> awaitDeliveries();
+
     /** Stops deliveries permanently, and requeues the unsettled ones. */
     void close();
 

@@ -168,28 +168,41 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
+    /**
+     * Cancels a consumer. A no-ack one first gets the deliveries that are in flight, because they cannot be requeued.
+     * If they may be lost, the command fails, and {@code onCancelled} does not run.
+     */
     public void cancel(String tag, Runnable onCancelled) {
         ConsumerSession session = consumers.get(tag);
-        if (session == null || !consumers.remove(session)) {
+        if (session == null) {
             if (replies.isConsumer(tag)) {
                 replies.close();
             }
             onCancelled.run();
-        } else if (session.options().isNoAck()) {
-            // In-flight no-ack deliveries cannot be requeued. Wait for them, using counts() as a barrier.
-            session.cancelAtQueue();
-            Consumer<@Nullable Object> finish = ignored -> {
-                session.cancel();
-                onCancelled.run();
-            };
-            channel.await(session.queue().counts(), finish::accept, error -> {
-                finish.accept(null);
-                return true;
-            });
-        } else {
-            session.cancel();
-            onCancelled.run();
+            return;
         }
+        Subscription subscription = session.subscription();
+        if (!session.options().isNoAck() || subscription == null) {
+            remove(session);
+            onCancelled.run();
+            return;
+        }
+        session.cancelAtQueue();
+        channel.await(
+                subscription.awaitDeliveries(),
+                ignored -> {
+                    remove(session);
+                    onCancelled.run();
+                },
+                failure -> {
+                    remove(session);
+                    return false;
+                });
+    }
+
+    private void remove(ConsumerSession session) {
+        consumers.remove(session);
+        session.cancel();
     }
 
     @Override

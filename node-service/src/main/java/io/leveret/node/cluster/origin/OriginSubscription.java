@@ -9,6 +9,7 @@ import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
 import io.leveret.node.broker.queue.core.Claim;
+import io.leveret.node.runtime.Cancellable;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,9 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
         /** Schedules {@link #failPending} for the publish deadline. Used when a get has to wait for a leader. */
         void awaitLeader(OriginSubscription subscription);
+
+        /** Returns how long a client may wait for a leader. */
+        long deadlineNanos();
 
         /** Called once when a consumer is cancelled or closed, before its session is notified. */
         void onConsumerGone(@Nullable LeaderSession session);
@@ -97,6 +101,9 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private boolean isClosing;
 
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
+
+    /** The result of {@link #awaitDeliveries}, or null if it has not been called. */
+    private @Nullable CompletableFuture<Void> barrier;
 
     /** @param sequence creation order among this node's subscriptions to the queue, starting at 1 */
     OriginSubscription(
@@ -183,6 +190,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         if (oldSession == null) {
             return;
         }
+        failBarrier("the connection to its leader has ended");
         boolean wasOpen = state == State.OPEN;
         session = null;
         isBackpressured = false;
@@ -246,6 +254,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             return;
         }
         boolean shouldNotify = openFuture.isDone() && !isCancelled && !options.isPassive();
+        passBarrier(); // what is still in flight would have been deleted with the queue
         end();
         QueueUnavailableException error = route.deletedError();
         openFuture.completeExceptionally(error);
@@ -257,6 +266,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     /** Ends the subscription, and closes its session on both sides. */
     private void end() {
         stopConsuming();
+        failBarrier("it has become unavailable");
         LeaderSession lastSession = session;
         state = State.ENDED;
         idRequest.complete(null);
@@ -317,6 +327,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         if (source != session) {
             return;
         }
+        passBarrier();
         boolean wasOpenBefore = openFuture.isDone();
         end();
         if (wasOpenBefore) {
@@ -329,6 +340,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     @Override
     public void onNotLeader(LeaderSession source) {
         if (source == session) {
+            passBarrier(); // this session has delivered nothing
             dropSession(false);
             owner.retry(this);
         }
@@ -522,6 +534,42 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             session.cancel(lastDeliveryNumber - deliveryOffset);
         } else if (!hasClaimedMessages()) {
             end();
+        }
+    }
+
+    /**
+     * The response to a request for message ids follows the earlier deliveries of the same session. A query to the
+     * queue would prove nothing, because another leader or link could serve it.
+     */
+    @Override
+    public CompletionStage<Void> awaitDeliveries() {
+        if (session == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        barrier = result;
+        Cancellable deadline =
+                subscriber.executor().schedule(() -> failBarrier("its leader does not respond"), owner.deadlineNanos());
+        // A request that is already in flight precedes the cancellation.
+        idRequest.thenRun(() -> {
+            if (!result.isDone()) {
+                requestMessageIds().thenRun(this::passBarrier);
+            }
+        });
+        // Asynchronous, so that the subscriber does not call back in the middle of a state change.
+        return result.whenCompleteAsync((ignored, failure) -> deadline.cancel(), subscriber.executor());
+    }
+
+    private void passBarrier() {
+        if (barrier != null) {
+            barrier.complete(null);
+        }
+    }
+
+    private void failBarrier(String cause) {
+        if (barrier != null) {
+            barrier.completeExceptionally(new QueueUnavailableException(
+                    "the last deliveries from queue " + route.name() + " may be lost: " + cause));
         }
     }
 

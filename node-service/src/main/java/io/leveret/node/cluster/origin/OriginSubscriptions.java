@@ -178,6 +178,11 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     @Override
+    public long deadlineNanos() {
+        return context.publishDeadlineNanos;
+    }
+
+    @Override
     public void retry(OriginSubscription sub) {
         sub.subscriber().executor().schedule(() -> connect(sub), RETRY_NANOS);
     }

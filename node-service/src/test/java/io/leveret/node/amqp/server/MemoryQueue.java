@@ -60,6 +60,9 @@ public final class MemoryQueue implements QueueHandle {
     /** The number of upcoming demand queries that fail, as if they had timed out. */
     final AtomicInteger demandFailures = new AtomicInteger();
 
+    /** While true, a cancelled consumer's last deliveries count as lost. */
+    volatile boolean isLosingDeliveries;
+
     public volatile Message lastMessage;
 
     private final List<Runnable> stuckAnswers = new ArrayList<>();
@@ -295,6 +298,13 @@ public final class MemoryQueue implements QueueHandle {
         @Override
         public void cancel() {
             hand(subscriber, at::cancel);
+        }
+
+        @Override
+        public CompletionStage<Void> awaitDeliveries() {
+            return isLosingDeliveries
+                    ? CompletableFuture.failedStage(new QueueUnavailableException("deliveries may be lost"))
+                    : askAfterPublishes(subscriber, at::awaitDeliveries).thenCompose(stage -> stage);
         }
 
         @Override

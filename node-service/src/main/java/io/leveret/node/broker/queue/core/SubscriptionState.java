@@ -349,6 +349,13 @@ final class SubscriptionState implements LeaderSubscription {
     }
 
     @Override
+    public CompletionStage<Void> awaitDeliveries() {
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+        runAfterDeliveries(() -> arrived.complete(null));
+        return arrived;
+    }
+
+    @Override
     public void close() {
         cancel();
         if (!isClosed) {
