@@ -91,6 +91,16 @@ class LinkOutageTest {
         assertThat(scheduler.await(cancelled)).isZero();
     }
 
+    @Test
+    void aSilentLeaderStillHasItsDeadLetters() {
+        publish(0);
+        CompletionStage<Long> remaining = handle.drainDeadLetters();
+        scheduler.advance(100);
+        operator.interruptLink(leader, client, BEYOND_DEADLINE_MILLIS);
+
+        assertThat(scheduler.await(remaining)).isEqualTo(MESSAGE_COUNT);
+    }
+
     private void assertFails(CompletionStage<?> cancelled, String cause) {
         assertThatThrownBy(() -> scheduler.await(cancelled))
                 .cause()

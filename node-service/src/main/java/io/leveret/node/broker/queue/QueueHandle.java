@@ -93,8 +93,8 @@ public interface QueueHandle {
     }
 
     /**
-     * Waits while the number of pending dead letters falls, and returns how many remain, or 0 if no leader responds.
-     * Never fails.
+     * Waits while the number of pending dead letters falls, and returns the last number that a leader has reported, or
+     * 0 if none has responded. Never fails.
      */
     default CompletionStage<Long> drainDeadLetters() {
         return CompletableFuture.completedFuture(0L);

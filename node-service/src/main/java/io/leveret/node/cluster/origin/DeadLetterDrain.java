@@ -1,11 +1,13 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls a queue's leader until no dead letters are pending, or their number has stopped falling. Not thread-safe; each
@@ -13,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DeadLetterDrain {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** How long a deletion waits for a target that is down or full. */
+    /** How long a deletion waits for a target that is down or full, or for a silent leader. */
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final QueueHandle queue;
@@ -22,6 +24,7 @@ final class DeadLetterDrain {
     private final CompletableFuture<Long> remaining = new CompletableFuture<>();
 
     private long lowestCount = Long.MAX_VALUE;
+    private long lastCount;
     private long lastProgressNanos;
 
     DeadLetterDrain(QueueHandle queue, SerialExecutor timers, NodeClock clock) {
@@ -32,22 +35,29 @@ final class DeadLetterDrain {
 
     /** Implements {@link QueueHandle#drainDeadLetters}. */
     CompletionStage<Long> start() {
+        lastProgressNanos = clock.nanoTime();
         poll();
         return remaining;
     }
 
     private void poll() {
-        queue.statistics().thenAcceptAsync(stats -> onCount(stats == null ? 0 : stats.pendingDeadLetters()), timers);
+        queue.statistics().thenAcceptAsync(this::onStatistics, timers);
     }
 
-    private void onCount(long count) {
+    /** @param statistics null if the leader has not responded, which counts as a lack of progress */
+    private void onStatistics(@Nullable QueueStatistics statistics) {
         long now = clock.nanoTime();
-        if (count < lowestCount) {
-            lowestCount = count;
-            lastProgressNanos = now;
+        if (statistics != null) {
+            lastCount = statistics.pendingDeadLetters();
+            if (lastCount < lowestCount) {
+                lowestCount = lastCount;
+                lastProgressNanos = now;
+            }
         }
-        if (count == 0 || now - lastProgressNanos >= STALL_TIMEOUT_NANOS) {
-            remaining.complete(count);
+        if (lowestCount == 0 || queue.isDeleted()) {
+            remaining.complete(0L);
+        } else if (now - lastProgressNanos >= STALL_TIMEOUT_NANOS) {
+            remaining.complete(lastCount);
         } else {
             timers.schedule(this::poll, POLL_NANOS);
         }
