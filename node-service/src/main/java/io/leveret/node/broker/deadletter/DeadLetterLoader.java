@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ final class DeadLetterLoader {
     private final BiConsumer<SendAttempt, Message> onLoaded;
     private final MessagePool.Share memory;
     private final MessagePool.Share stalledMemory;
-    private final Map<MessageId, SendAttempt> inFlight = new HashMap<>();
+    private final Map<MessageId, List<SendAttempt>> inFlight = new HashMap<>();
 
     /** The next dead letter, while it waits for memory. */
     private @Nullable SendAttempt next;
@@ -46,7 +47,7 @@ final class DeadLetterLoader {
     private boolean isReading;
     private boolean isClosed;
 
-    /** Each attempt that is passed to {@code onLoaded} must be {@linkplain #release released}. */
+    /** Each attempt that is passed to {@code onLoaded} must be reported as routed, and {@link #release}d. */
     DeadLetterLoader(
             SerialExecutor executor,
             DeadLetterStore store,
@@ -62,6 +63,18 @@ final class DeadLetterLoader {
 
     Set<MessageId> inFlight() {
         return inFlight.keySet();
+    }
+
+    /** Whether the result for this dead letter is outstanding from a target that matches the filter. */
+    boolean isAwaiting(MessageId id, Predicate<TargetQueue> filter) {
+        for (SendAttempt attempt : inFlight.getOrDefault(id, List.of())) {
+            for (TargetQueue target : attempt.awaited) {
+                if (filter.test(target)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Loads at most one window of dead letters. */
@@ -89,9 +102,11 @@ final class DeadLetterLoader {
             return false;
         }
         LiveMessage entry = store.find(attempt.id);
-        if (entry == null || inFlight.containsKey(attempt.id)) {
-            backlog.onLoaded(attempt);
-            attempt.clearRemaining();
+        if (entry == null) {
+            backlog.unpark(attempt.id); // from all lists: if a move gives it back, it is new for each target
+        }
+        if (entry == null || attempt.isObsolete() || isAddedTwice(attempt)) {
+            backlog.onRouted(attempt);
             store.wakeUp();
             return true;
         }
@@ -100,20 +115,20 @@ final class DeadLetterLoader {
             next = attempt;
             return false;
         }
-        inFlight.put(attempt.id, attempt);
+        inFlight.computeIfAbsent(attempt.id, id -> new ArrayList<>(1)).add(attempt);
         activeCount++;
         Message message = entry.message();
         if (message != null && batch.isEmpty()) {
-            pass(attempt, message);
+            onLoaded.accept(attempt, message);
         } else {
             batch.add(attempt);
         }
         return true;
     }
 
-    private void pass(SendAttempt attempt, Message message) {
-        backlog.onLoaded(attempt);
-        onLoaded.accept(attempt, message);
+    /** A move may take a dead letter and give it back, unnoticed by the backlog. */
+    private boolean isAddedTwice(SendAttempt attempt) {
+        return attempt.list == null && (backlog.isParked(attempt.id) || inFlight.containsKey(attempt.id));
     }
 
     private void read(List<SendAttempt> batch) {
@@ -157,10 +172,12 @@ final class DeadLetterLoader {
         for (SendAttempt attempt : batch) {
             Message message = messages.get(attempt.id);
             if (message != null) {
-                pass(attempt, message);
+                onLoaded.accept(attempt, message);
             } else {
-                backlog.onLoaded(attempt);
-                backlog.retryLater(attempt);
+                if (!attempt.isObsolete()) {
+                    backlog.retryLater(attempt.id);
+                }
+                backlog.onRouted(attempt);
                 release(attempt);
             }
         }
@@ -203,7 +220,10 @@ final class DeadLetterLoader {
 
     /** Ends an attempt, and frees its memory. */
     void release(SendAttempt attempt) {
-        inFlight.remove(attempt.id);
+        inFlight.computeIfPresent(attempt.id, (id, attempts) -> {
+            attempts.remove(attempt);
+            return attempts.isEmpty() ? null : attempts;
+        });
         activeCount -= attempt.isActive() ? 1 : 0;
         (attempt.state == State.CHARGED_AS_STALLED ? stalledMemory : memory).release(attempt.bytes);
         store.wakeUp();
@@ -214,8 +234,8 @@ final class DeadLetterLoader {
      * because a link or that leader may hold them.
      */
     void markStalled() {
-        for (SendAttempt attempt : inFlight.values()) {
-            if (attempt.isActive() && attempt.sentTo.stream().anyMatch(target -> target.handle.isStalled())) {
+        for (SendAttempt attempt : inFlight.values().stream().flatMap(List::stream).toList()) {
+            if (attempt.isActive() && attempt.awaited.stream().anyMatch(target -> target.handle.isStalled())) {
                 attempt.state = State.STALLED;
                 activeCount--;
                 store.wakeUp();
@@ -226,10 +246,6 @@ final class DeadLetterLoader {
                 memory.release(attempt.bytes);
             }
         }
-    }
-
-    void markAborted(TargetQueue target) {
-        inFlight.values().forEach(attempt -> attempt.isAborted |= attempt.sentTo.contains(target));
     }
 
     void close() {

@@ -11,6 +11,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.DeadLetterForwarder;
@@ -41,8 +42,9 @@ import org.slf4j.LoggerFactory;
  *    └─────── parked ◄─────┴──────────┴──► discarded: at-most-once, and no route, a cycle or a full target
  * </pre>
  *
- * A dead letter's publish id consists of its source queue and its message id there, so a target detects a duplicate
- * even from another leader of the source. Owned by the queue's executor. {@link DeadLetterLoader} limits its memory.
+ * Each target has its own {@link WaitingList}, and gets no dead letter while an earlier one waits there. A dead
+ * letter's publish id consists of its source queue and its message id there, so a target detects a duplicate even from
+ * another leader of the source. Owned by the queue's executor. {@link DeadLetterLoader} limits its memory.
  */
 final class DeadLetterPublisher implements DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
@@ -69,8 +71,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     /** Unroutable dead letters to route again once this node has the latest definitions. */
     private final List<Loaded> awaitingCatchUp = new ArrayList<>();
 
-    /** Dead letters that a full target has refused permanently. They may still wait for other targets. Null if empty. */
-    private @Nullable IdBitmap refusedIds;
+    /** Dead letters that a full target has refused permanently. They may still wait for other targets. */
+    private final IdBitmap refusedIds = new IdBitmap();
+
+    /** Dead letters that a target has not confirmed, but may have delivered. */
+    private final IdBitmap resentIds = new IdBitmap();
 
     /** Why the last dead letter was parked without a target, and the queue that was too small for it, if any. */
     private DeadLetterBlockage.Kind unroutableKind = DeadLetterBlockage.Kind.NO_ROUTE;
@@ -130,7 +135,9 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
 
     @Override
     public boolean isBlocked(MessageId id) {
-        return backlog.isBlocked(id);
+        return backlog.isParked(id)
+                && !loader.inFlight().contains(id)
+                && targets.values().stream().noneMatch(each -> each.waiting.contains(id) && each.blockage() == null);
     }
 
     private void submit(Loaded letter) {
@@ -149,24 +156,33 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
                 definitions.whenCurrent().whenComplete((ignored, failure) -> executor.execute(this::routeAll));
                 return;
             }
+            backlog.onRouted(next.attempt);
             unrouted.poll();
         }
     }
 
     private void route(Loaded letter) {
         SendAttempt attempt = letter.attempt;
+        if (attempt.isObsolete()) {
+            loader.release(attempt);
+            return;
+        }
         Route route = routes.resolve(letter.message, store.reason(attempt.id), store.attempts(attempt.id));
         if (route != null && !route.queues().isEmpty()) {
             send(attempt, route);
             return;
         }
-        attempt.clearRemaining();
+        backlog.unpark(attempt.id);
         String cause = route == null ? "no queue is bound for them" : "they would cycle without a rejection";
         if (routes.isAtLeastOnce()) {
             logBlockage(cause);
             unroutableKind = route == null ? DeadLetterBlockage.Kind.NO_ROUTE : DeadLetterBlockage.Kind.CYCLE;
             undersizedTarget = null;
-            park(attempt);
+            backlog.parkUnroutable(attempt.id);
+            loader.release(attempt);
+        } else if (loader.isAwaiting(attempt.id, any -> true)) {
+            backlog.retryLater(attempt.id); // a target of the former route may still confirm it
+            loader.release(attempt);
         } else if (route == null && attempt.state != SendAttempt.State.CAUGHT_UP) {
             awaitingCatchUp.add(letter);
             catchUp();
@@ -204,7 +220,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
                 letter.attempt.state = SendAttempt.State.CAUGHT_UP;
                 submit(letter);
             } else {
-                backlog.retryLater(letter.attempt);
+                backlog.retryLater(letter.attempt.id);
                 loader.release(letter.attempt);
             }
         }
@@ -212,106 +228,130 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         catchUp();
     }
 
-    /** Sends a dead letter to those of its targets that lack it and can take it now. */
+    /** Sends a dead letter to those of its targets that lack it and can take it now, and parks it for the others. */
     private void send(SendAttempt attempt, Route route) {
-        List<TargetQueue> selected = new ArrayList<>(route.queues().size());
-        route.queues().forEach(handle -> selected.add(targets.computeIfAbsent(handle, TargetQueue::new)));
-        // If a remaining target has left the route, all queues get the message. Those that have it deduplicate it.
-        Set<TargetQueue> remaining = attempt.remaining();
-        if (!remaining.isEmpty()
-                && selected.stream().filter(remaining::contains).count() == remaining.size()) {
-            selected.retainAll(remaining);
-        }
-        attempt.clearRemaining();
-        attempt.sentTo = new ArrayList<>(selected.size());
-        List<QueueHandle> handles = new ArrayList<>(selected.size());
-        for (TargetQueue target : selected) {
-            boolean isNext = target.waitingCount == 0 || (attempt.isFirstInLine && remaining.contains(target));
-            if (isNext && target.capacity() > 0) {
+        MessageId id = attempt.id;
+        List<TargetQueue> lacking = selectTargets(attempt, route);
+        List<QueueHandle> handles = new ArrayList<>(lacking.size());
+        for (TargetQueue target : lacking) {
+            if (target.admits(id)) {
+                backlog.unpark(id, target.waiting);
                 target.onSent();
-                attempt.sentTo.add(target);
+                attempt.awaited.add(target);
                 handles.add(target.handle);
             } else {
-                attempt.addRemaining(target);
+                backlog.park(id, target.waiting);
             }
         }
         if (handles.isEmpty()) {
-            park(attempt);
+            loader.release(attempt);
             return;
         }
-        Message message = route.message().withPublishId(PublishId.ofDeadLetter(incarnation, attempt.id));
-        confirms.publish(
-                route.path(),
-                new RoutedMessage(message, handles),
-                attempt.isResent,
-                nackedBy -> onResult(attempt, route, nackedBy));
+        Message message = route.message().withPublishId(PublishId.ofDeadLetter(incarnation, id));
+        confirms.publishInOrder(
+                route.path(), new RoutedMessage(message, handles), resentIds.contains(id), new Copies(attempt, route));
     }
 
-    private void onResult(SendAttempt attempt, Route route, List<QueueHandle> nackedBy) {
-        if (isClosed) {
-            return;
+    /** If a target that it waits for has left the route, all queues get it. Those that have it deduplicate it. */
+    private List<TargetQueue> selectTargets(SendAttempt attempt, Route route) {
+        MessageId id = attempt.id;
+        List<TargetQueue> all = new ArrayList<>(route.queues().size());
+        route.queues().forEach(handle -> all.add(targets.computeIfAbsent(handle, TargetQueue::new)));
+        if (attempt.list != null) {
+            List<TargetQueue> waiting = new ArrayList<>(all);
+            waiting.removeIf(target -> !target.waiting.contains(id));
+            waiting.forEach(target -> target.waiting.skipInSweep(id, attempt.bytes));
+            if (waiting.size() == backlog.listCount(id)) {
+                return waiting;
+            }
+            backlog.unpark(id);
+            refusedIds.remove(id);
+            all.removeIf(target -> loader.isAwaiting(id, target::equals));
         }
-        boolean isOversized = false;
-        for (TargetQueue target : attempt.sentTo) {
-            if (nackedBy.contains(target.handle)) {
-                isOversized |= onNack(attempt, target, route.message().body().length);
-            } else {
+        return all;
+    }
+
+    private TargetQueue target(QueueHandle handle) {
+        return Objects.requireNonNull(targets.get(handle));
+    }
+
+    /** Handles each target's result when it arrives, so that a slow target delays no retry to another. */
+    private final class Copies implements ConfirmAggregator.CopyListener {
+        private final SendAttempt attempt;
+        private final Route route;
+
+        Copies(SendAttempt attempt, Route route) {
+            this.attempt = attempt;
+            this.route = route;
+        }
+
+        @Override
+        public boolean isInOrder(QueueHandle queue) {
+            return !target(queue).waiting.hasBefore(attempt.id);
+        }
+
+        @Override
+        public void onResult(QueueHandle queue, PublishOutcome outcome) {
+            if (isClosed) {
+                return;
+            }
+            TargetQueue target = target(queue);
+            attempt.awaited.remove(target);
+            if (outcome == PublishOutcome.CONFIRMED) {
                 target.onCompleted();
+            } else {
+                onRefused(attempt, target, outcome, route.message().body().length);
             }
-            if (target.waitingCount > 0) {
-                backlog.onCapacityChanged();
+            resume(target);
+            if (!attempt.awaited.isEmpty()) {
+                return;
             }
-        }
-        if (isOversized || !attempt.remaining().isEmpty()) {
-            park(attempt);
-        } else {
-            notifier.onCompleted(attempt.id, route.queues());
-            complete(attempt, isReleasing ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
+            if (backlog.isParked(attempt.id) || loader.isAwaiting(attempt.id, any -> true)) {
+                loader.release(attempt);
+            } else {
+                notifier.onCompleted(attempt.id, route.queues());
+                complete(attempt, isReleasing ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
+            }
         }
     }
 
-    /** Returns true if the dead letter must wait for a higher limit, rather than block the smaller ones behind it. */
-    private boolean onNack(SendAttempt attempt, TargetQueue target, int bodyBytes) {
+    private void resume(TargetQueue target) {
+        if (!target.waiting.isEmpty()) {
+            backlog.onCapacityChanged(target.waiting);
+            store.wakeUp();
+        }
+    }
+
+    private void onRefused(SendAttempt attempt, TargetQueue target, PublishOutcome outcome, int bodyBytes) {
         QueueSettings settings = routes.settingsOf(target.handle);
-        boolean isFull = settings.mayRefusePublishes() && !attempt.isAborted;
+        boolean isFull = settings.mayRefusePublishes() && outcome != PublishOutcome.ABORTED;
         String name = "queue '" + target.handle.name().value() + "'";
         if (isFull && !routes.isAtLeastOnce()) {
             logDiscard(name + " is full");
-            refusedIds = Objects.requireNonNullElseGet(refusedIds, IdBitmap::new);
             refusedIds.add(attempt.id);
             attempt.refusedBy = target.handle.name().value();
             target.onCompleted();
-            return false;
+            return;
         }
         logBlockage(name + (isFull ? " is full" : " is unavailable"));
-        attempt.isResent = true;
-        boolean isOnlyTarget = attempt.sentTo.size() == 1 && attempt.remaining().isEmpty();
-        if (isFull && isOnlyTarget && bodyBytes > settings.maxLengthBytes()) {
+        resentIds.add(attempt.id);
+        if (isFull && bodyBytes > settings.maxLengthBytes()) {
+            // It waits for a higher limit outside the target's list, where it would block the smaller ones behind it.
             unroutableKind = DeadLetterBlockage.Kind.TARGET_FULL;
             undersizedTarget = target.handle.name().value();
             target.onCompleted();
-            return true;
+            backlog.parkUnroutable(attempt.id);
+        } else {
+            target.isFull = isFull;
+            target.onFailed(executor, () -> resume(target));
+            backlog.park(attempt.id, target.waiting);
         }
-        target.isFull = isFull;
-        target.onFailed(executor, () -> {
-            backlog.onCapacityChanged();
-            store.wakeUp();
-        });
-        attempt.addRemaining(target);
-        return false;
-    }
-
-    private void park(SendAttempt attempt) {
-        backlog.park(attempt);
-        loader.release(attempt);
     }
 
     private void complete(SendAttempt attempt, MessageOutcome outcome) {
         loader.release(attempt);
-        boolean isRefused = refusedIds != null && refusedIds.remove(attempt.id);
-        if (refusedIds != null && refusedIds.isEmpty()) {
-            refusedIds = null;
-        }
+        resentIds.remove(attempt.id);
+        boolean isRefused = refusedIds.remove(attempt.id);
         store.complete(attempt.id, isRefused ? MessageOutcome.TARGET_FULL : outcome, attempt.refusedBy);
     }
 
@@ -373,7 +413,6 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         targets.values().removeIf(TargetQueue::isIdle);
         for (TargetQueue target : List.copyOf(targets.values())) {
             if (target.hasInFlight() && !target.handle.hasLeader()) {
-                loader.markAborted(target);
                 confirms.abort(target.handle);
             }
         }

@@ -26,7 +26,7 @@ final class IdBitmap {
     }
 
     boolean contains(MessageId id) {
-        BitSet block = blocks.get(blockId(id));
+        BitSet block = blocks.isEmpty() ? null : blocks.get(blockId(id));
         return block != null && block.get(bit(id));
     }
 
@@ -51,16 +51,14 @@ final class IdBitmap {
         return true;
     }
 
-    /** Removes and returns the lowest id that is not below the given one, or returns null. */
+    /** Returns the lowest id that is not below the given one, or null. */
     @Nullable
-    MessageId pollCeiling(MessageId from) {
+    MessageId ceiling(MessageId from) {
         for (Map.Entry<MessageId, BitSet> block : blocks.tailMap(blockId(from)).entrySet()) {
             MessageId first = block.getKey();
             int bit = block.getValue().nextSetBit(first.compareTo(from) < 0 ? bit(from) : 0);
             if (bit >= 0) {
-                MessageId id = new MessageId(first.epoch(), first.index() + bit);
-                remove(id);
-                return id;
+                return new MessageId(first.epoch(), first.index() + bit);
             }
         }
         return null;

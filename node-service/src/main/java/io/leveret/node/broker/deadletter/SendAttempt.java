@@ -1,12 +1,14 @@
 package io.leveret.node.broker.deadletter;
 
 import io.leveret.node.broker.message.MessageId;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to forward a dead letter, from its read until it is completed or parked. Not thread-safe. */
+/**
+ * One attempt to forward a dead letter, from its read until the targets that it was sent to have responded. A dead
+ * letter may have several at a time, for different targets. Not thread-safe.
+ */
 final class SendAttempt {
     enum State {
         ACTIVE,
@@ -20,59 +22,37 @@ final class SendAttempt {
 
     final MessageId id;
 
-    /** The group in which it was parked, or null in the first attempt. */
-    final @Nullable ParkedGroup group;
+    /** Whether a sweep has polled it, rather than a target with capacity. */
+    final boolean isSweep;
 
-    /** Whether it is the first in line for its targets, so that it need not wait behind their parked dead letters. */
-    final boolean isFirstInLine;
-
-    /** Whether a target has not confirmed an earlier attempt, but may have delivered the message. */
-    boolean isResent;
+    /** The list from which it was polled, until it is routed. Null for a new dead letter. */
+    @Nullable
+    WaitingList list;
 
     State state = State.ACTIVE;
 
     /** The memory that is reserved for the message. */
     long bytes;
 
-    List<TargetQueue> sentTo = List.of();
-
-    /** Whether a copy was withdrawn from a target without a leader, so that its nack does not mean "full". */
-    boolean isAborted;
+    /** The targets to which it was sent, and whose result is outstanding. */
+    final List<TargetQueue> awaited = new ArrayList<>(1);
 
     /** The name of a full target whose copy was discarded in this attempt. */
     @Nullable
     String refusedBy;
 
-    private Set<TargetQueue> remaining;
-
-    SendAttempt(MessageId id, @Nullable ParkedGroup group, boolean isFirstInLine) {
+    SendAttempt(MessageId id, @Nullable WaitingList list, boolean isSweep) {
         this.id = id;
-        this.group = group;
-        this.remaining = group == null ? Set.of() : group.targets;
-        this.isFirstInLine = isFirstInLine;
+        this.list = list;
+        this.isSweep = isSweep;
     }
 
     boolean isActive() {
         return state == State.ACTIVE || state == State.CAUGHT_UP;
     }
 
-    /** Returns the targets to which it has yet to be sent. Empty before it has been routed. */
-    Set<TargetQueue> remaining() {
-        return remaining;
-    }
-
-    /** Must follow {@link #clearRemaining}, because the initial set is shared. */
-    void addRemaining(TargetQueue target) {
-        if (remaining.isEmpty()) {
-            remaining = new HashSet<>();
-        }
-        if (remaining.add(target)) {
-            target.waitingCount++;
-        }
-    }
-
-    void clearRemaining() {
-        remaining.forEach(target -> target.waitingCount--);
-        remaining = Set.of();
+    /** Whether the dead letter has left its list since it was polled, because another attempt has handled it. */
+    boolean isObsolete() {
+        return list != null && !list.contains(id);
     }
 }

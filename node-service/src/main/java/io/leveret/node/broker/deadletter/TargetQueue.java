@@ -2,6 +2,7 @@ package io.leveret.node.broker.deadletter;
 
 import io.leveret.model.Backoff;
 import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +18,8 @@ final class TargetQueue {
 
     final QueueHandle handle;
 
-    /** The number of dead letters that were routed to this queue, and have yet to be sent or resent. */
-    long waitingCount;
+    /** The dead letters that were routed to this queue, and have yet to be sent or resent. */
+    final WaitingList waiting = new WaitingList(this::capacity);
 
     /** Whether its last refusal was due to a length limit. */
     boolean isFull;
@@ -37,9 +38,14 @@ final class TargetQueue {
         if (isBackingOff) {
             return 0;
         } else if (handle.isDeleted()) {
-            return Integer.MAX_VALUE;
+            return hasInFlight() ? 0 : Integer.MAX_VALUE; // those in flight come back first
         }
         return handle.hasLeader() ? (handle.isStalled() ? 1 : window) - inFlightCount : 0;
+    }
+
+    /** Whether the dead letter may be sent now, without overtaking one that waits. */
+    boolean admits(MessageId id) {
+        return capacity() > 0 && !waiting.hasBefore(id);
     }
 
     boolean hasInFlight() {
@@ -47,7 +53,7 @@ final class TargetQueue {
     }
 
     boolean isIdle() {
-        return inFlightCount == 0 && waitingCount == 0;
+        return inFlightCount == 0 && waiting.isEmpty();
     }
 
     /** Returns why dead letters wait for this queue, or null if it takes them. */

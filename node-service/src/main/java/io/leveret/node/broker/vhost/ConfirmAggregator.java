@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.PublishTargets;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -63,6 +64,14 @@ public final class ConfirmAggregator implements Publisher {
         this.ackOutcome = ackOutcome;
     }
 
+    /** Follows the copies of one message separately. Called on the aggregator's executor. */
+    public interface CopyListener {
+        /** Whether the copy may still be sent. Another may have been refused while this one waited for memory. */
+        boolean isInOrder(QueueHandle queue);
+
+        void onResult(QueueHandle queue, PublishOutcome outcome);
+    }
+
     private record InFlightCopy(Outcome outcome, @Nullable QueueHandle queue) {
         void releaseMemory() {
             if (outcome.charge != null) {
@@ -82,10 +91,19 @@ public final class ConfirmAggregator implements Publisher {
         private final List<QueueHandle> nackedBy = new ArrayList<>();
         private int pending;
         private @Nullable Charge charge;
+        private @Nullable CopyListener listener;
 
         Outcome(int pending, Consumer<List<QueueHandle>> onDone) {
             this.pending = pending;
             this.onDone = onDone;
+        }
+
+        void record(QueueHandle queue, PublishOutcome result) {
+            if (listener != null) {
+                listener.onResult(queue, result);
+            } else if (result != PublishOutcome.CONFIRMED) {
+                nackedBy.add(queue);
+            }
         }
     }
 
@@ -93,6 +111,14 @@ public final class ConfirmAggregator implements Publisher {
     public void publish(
             PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onDone) {
         waiting.add(new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onDone)));
+        sendWaiting();
+    }
+
+    /** Publishes a message to queues only. The listener receives each result, possibly during this call. */
+    public void publishInOrder(PublishPath path, RoutedMessage routed, boolean isRedelivered, CopyListener listener) {
+        Outcome outcome = new Outcome(routed.destinationCount(), ignored -> {});
+        outcome.listener = listener;
+        waiting.add(new PendingPublish(path, routed, isRedelivered, outcome));
         sendWaiting();
     }
 
@@ -146,10 +172,24 @@ public final class ConfirmAggregator implements Publisher {
         if (next.routed.destinationCount() > 1) {
             outcome.charge = memory().charge(0, next.routed, true, next.routed.isStalled());
         }
-        next.path.send(this, (queue, message) -> registerCopy(outcome, queue), next.routed, next.isRedelivered);
+        RoutedMessage routed = outcome.listener == null ? next.routed : abortOutOfOrder(next, outcome.listener);
+        next.path.send(this, (queue, message) -> registerCopy(outcome, queue), routed, next.isRedelivered);
         if (next.routed.destinationCount() == 0) {
             outcome.onDone.accept(List.of());
         }
+    }
+
+    /** Returns the message with the queues that remain. */
+    private RoutedMessage abortOutOfOrder(PendingPublish next, CopyListener listener) {
+        List<QueueHandle> queues = new ArrayList<>(next.routed.queues().size());
+        for (QueueHandle queue : next.routed.queues()) {
+            if (listener.isInOrder(queue)) {
+                queues.add(queue);
+            } else {
+                complete(registerCopy(next.outcome, queue), PublishOutcome.ABORTED);
+            }
+        }
+        return new RoutedMessage(next.routed.message(), queues);
     }
 
     /** Publishes the messages and closes. Returns the number refused. May be called from any thread. */
@@ -185,14 +225,18 @@ public final class ConfirmAggregator implements Publisher {
 
     @Override
     public void onPublishResult(long number, boolean isConfirmed) {
+        complete(number, isConfirmed ? PublishOutcome.CONFIRMED : PublishOutcome.UNKNOWN);
+    }
+
+    private void complete(long number, PublishOutcome result) {
         InFlightCopy copy = inFlight.remove(number);
         if (copy == null) {
             return;
         }
-        if (copy.queue != null && (!isConfirmed || copy.queue.isDeleted())) {
-            copy.outcome.nackedBy.add(copy.queue);
-        }
         copy.releaseMemory();
+        if (copy.queue != null) {
+            copy.outcome.record(copy.queue, copy.queue.isDeleted() ? PublishOutcome.UNKNOWN : result);
+        }
         if (--copy.outcome.pending == 0) {
             copy.outcome.onDone.accept(copy.outcome.nackedBy);
         }
@@ -209,9 +253,10 @@ public final class ConfirmAggregator implements Publisher {
         List<Long> numbers = inFlight.entrySet().stream()
                 .filter(entry -> queue.equals(entry.getValue().queue))
                 .map(Map.Entry::getKey)
+                .sorted()
                 .toList();
         queue.onPublisherClosed(this);
-        numbers.forEach(number -> onPublishResult(number, false));
+        numbers.forEach(number -> complete(number, PublishOutcome.ABORTED));
     }
 
     @Override

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +65,43 @@ class ConfirmAggregatorTest extends VhostFixture {
         fanout.forEach(StoredQueue::recover);
         loop.runAll();
         assertThat(fanout.get(0).messages).hasSize(200);
+        assertThat(pool.bytes()).isZero();
+    }
+
+    @Test
+    void aCopyThatFallsOutOfOrderWhileItWaitsForMemoryIsNotSent() {
+        MessagePool.Share overdraft = pool.share(MessagePool.Use.COPIES);
+        MessagePool.Share rest = pool.share(MessagePool.Use.COPIES);
+        overdraft.forceAcquire(2 << 20);
+        rest.forceAcquire(2 << 20);
+        List<QueueHandle> outOfOrder = new ArrayList<>();
+        Map<QueueHandle, PublishOutcome> results = new HashMap<>();
+        ConfirmAggregator confirms = new ConfirmAggregator(loop, pool, true, null, MessageOutcome.ACKED);
+        confirms.publishInOrder(
+                vhost.publishPath(PublishSource.MOVE),
+                new RoutedMessage(message("", ""), List.copyOf(fanout)),
+                false,
+                new ConfirmAggregator.CopyListener() {
+                    @Override
+                    public boolean isInOrder(QueueHandle queue) {
+                        return !outOfOrder.contains(queue);
+                    }
+
+                    @Override
+                    public void onResult(QueueHandle queue, PublishOutcome outcome) {
+                        results.put(queue, outcome);
+                    }
+                });
+
+        outOfOrder.add(fanout.get(0));
+        overdraft.close();
+        rest.close();
+        loop.runAll();
+        confirms.close();
+
+        assertThat(fanout.get(0).messages).isEmpty();
+        assertThat(results.remove(fanout.get(0))).isEqualTo(PublishOutcome.ABORTED);
+        assertThat(results.values()).hasSize(fanout.size() - 1).containsOnly(PublishOutcome.CONFIRMED);
         assertThat(pool.bytes()).isZero();
     }
 

@@ -39,6 +39,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +163,102 @@ class PendingDeadLettersTest {
         source.inside(frozen::recover);
         elapse();
         assertThat(bodies(frozen)).isEqualTo(numbers(BURST));
+    }
+
+    @Test
+    void orderIsKeptIfOnlyTheLaterOnesWaitForASecondTarget() {
+        StoredQueue first = declare("first", Map.of());
+        StoredQueue second = declare("second", Map.of());
+        first.hasLeader = false;
+        expire(numbers(BURST).subList(0, BURST / 2), "first", "second");
+        second.hasLeader = false;
+        expire(numbers(BURST).subList(BURST / 2, BURST), "first", "second");
+        first.hasLeader = true;
+        elapse();
+        assertThat(bodies(first)).isEqualTo(numbers(BURST));
+        second.hasLeader = true;
+        elapse();
+        assertThat(bodies(second)).isEqualTo(numbers(BURST));
+        assertThat(pending()).isZero();
+    }
+
+    @Test
+    void refusedMessageIsRetriedInOrderWhileItsOtherTargetIsUnresponsive() {
+        configure(AT_LEAST_ONCE);
+        StoredQueue full = declare("full", FULL);
+        StoredQueue frozen = declare("frozen", Map.of());
+        full.isRefusing = true;
+        frozen.isStalled = true;
+        expire(numbers(1), "full", "frozen");
+        full.isRefusing = false;
+        full.messages.clear();
+        expire(List.of("1"), "full", "frozen");
+        assertThat(bodies(full)).isEqualTo(numbers(2));
+        assertThat(pending()).isEqualTo(2);
+        source.inside(frozen::recover);
+        elapse();
+        assertThat(bodies(frozen)).isEqualTo(numbers(2));
+        assertThat(pending()).isZero();
+    }
+
+    @Test
+    void orderIsKeptForEachTargetWhicheverIsAway() {
+        for (int seed = 0; seed < 2; seed++) {
+            Random random = new Random(seed);
+            Map<String, List<String>> expected = new TreeMap<>();
+            List<StoredQueue> queues = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                queues.add(declare("q" + seed + i, Map.of()));
+            }
+            for (String round : numbers(15)) {
+                queues.forEach(queue -> queue.hasLeader = random.nextInt(3) == 0);
+                String[] keys = random.ints(2, 0, queues.size())
+                        .mapToObj(i -> queues.get(i).name().value())
+                        .distinct()
+                        .toArray(String[]::new);
+                List<String> bodies = numbers(random.nextInt(300)).stream()
+                        .map(number -> round + "." + number)
+                        .toList();
+                expire(bodies, keys[0], keys);
+                for (String key : keys) {
+                    expected.computeIfAbsent(key, any -> new ArrayList<>()).addAll(bodies);
+                }
+            }
+            queues.forEach(queue -> queue.hasLeader = true);
+            elapse();
+            queues.forEach(queue ->
+                    assertThat(bodies(queue)).isEqualTo(expected.get(queue.name().value())));
+            assertThat(pending()).isZero();
+        }
+    }
+
+    @Test
+    void targetsThatLackTheSameMessagesShareTheReads() {
+        List<String> keys = numbers(20);
+        List<StoredQueue> queues = keys.stream().map(key -> declare(key, Map.of())).toList();
+        queues.forEach(queue -> queue.hasLeader = false);
+        expire(numbers(1_000), "0", keys.toArray(String[]::new));
+        queues.forEach(queue -> queue.hasLeader = true);
+        elapse();
+        queues.forEach(queue -> assertThat(bodies(queue)).isEqualTo(numbers(1_000)));
+        assertThat(source.reads).as("four reads per pass over the backlog").isLessThan(30);
+    }
+
+    @Test
+    void redeclaredTargetGetsWhatAnotherTargetTakesFirst() {
+        configure(AT_LEAST_ONCE);
+        StoredQueue other = declare("other", Map.of());
+        StoredQueue deleted = declare("target", Map.of());
+        other.hasLeader = false;
+        deleted.hasLeader = false;
+        expire(numbers(BURST), "other", "target");
+        deleted.isDeleted = true;
+        StoredQueue redeclared = declare("target", Map.of());
+        other.hasLeader = true;
+        elapse();
+        assertThat(bodies(redeclared)).isEqualTo(numbers(BURST));
+        assertThat(bodies(other).stream().distinct()).isEqualTo(numbers(BURST));
+        assertThat(pending()).isZero();
     }
 
     @Test
