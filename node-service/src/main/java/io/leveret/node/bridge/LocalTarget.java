@@ -15,6 +15,7 @@ import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
+import io.leveret.node.broker.vhost.ConfirmAggregator.Refusal;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.PublishSource;
@@ -232,24 +233,23 @@ final class LocalTarget implements Target {
     }
 
     private void onPublishCompleted(
-            long tag, RoutedMessage routed, List<QueueHandle> refusing, Set<QueueHandle> confirmedEarlier) {
+            long tag, RoutedMessage routed, List<Refusal> refusing, Set<QueueHandle> confirmedEarlier) {
         String targetQueue = plan.target().queue();
         // Without confirms nothing is retried, so a deleted queue behind an exchange is like a missing binding.
-        List<QueueHandle> failed = plan.ackMode() == AckMode.ON_CONFIRM || refusing.isEmpty()
+        List<Refusal> refusals = plan.ackMode() == AckMode.ON_CONFIRM || refusing.isEmpty()
                 ? refusing
-                : refusing.stream().filter(queue -> !queue.isDeleted()).toList();
+                : refusing.stream().filter(each -> !each.queue().isDeleted()).toList();
         if (targetQueue != null
                 && !routed.queues().isEmpty()
                 && routed.queues().get(0).isDeleted()) {
             listener().onFailure("destination queue '" + targetQueue + "' no longer exists");
-        } else if (!failed.isEmpty()) {
+        } else if (!refusals.isEmpty()) {
+            List<QueueHandle> failed = refusals.stream().map(Refusal::queue).toList();
             Set<QueueHandle> confirmedBy = new HashSet<>(confirmedEarlier);
             confirmedBy.addAll(routed.queues());
             failed.forEach(confirmedBy::remove);
             pendingRetries.put(tag, new Retry(new RoutedMessage(routed.message(), failed), confirmedBy));
-            QueueHandle queue = failed.get(0);
-            String cause = queue.isDeleted() ? "was deleted" : "is full, or has no leader";
-            listener().onRefused(List.of(tag), "queue '" + queue.name().value() + "' " + cause, true);
+            listener().onRefused(List.of(tag), refusals.get(0).describe(), true);
         } else {
             listener().onConfirmed(List.of(tag));
         }

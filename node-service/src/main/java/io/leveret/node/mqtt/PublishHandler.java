@@ -26,8 +26,6 @@ final class PublishHandler implements PublishResults.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(PublishHandler.class);
     private static final int NO_MATCHING_SUBSCRIBERS = 0x10;
     private static final int PACKET_ID_NOT_FOUND = 0x92;
-    private static final String REFUSAL =
-            "a publish was refused, because a queue or the retained store is full or has no leader";
 
     // A pending publish is its packet id, which is 0 for QoS 0, with these flags.
     private static final int QOS_2 = 1 << 16;
@@ -161,7 +159,7 @@ final class PublishHandler implements PublishResults.Sink {
         int packetId = pending & ConnectOptions.MAX_PACKET_ID;
         if (!isConfirmed && packetId != 0 && !session.options().isV5()) {
             // There is no negative acknowledgement before MQTT 5, and clients resend only after a reconnect.
-            session.fail(new MqttException(Reason.REFUSED, REFUSAL));
+            session.fail(new MqttException(Reason.REFUSED, describeRefusal()));
             return;
         } else if (!isConfirmed) {
             unreleased.clear(packetId);
@@ -170,7 +168,7 @@ final class PublishHandler implements PublishResults.Sink {
                 LOG.warn(
                         "MQTT connection {}: {}; further ones are not logged",
                         session.connection().name(),
-                        REFUSAL);
+                        describeRefusal());
             }
         }
         if (packetId != 0) {
@@ -180,6 +178,11 @@ final class PublishHandler implements PublishResults.Sink {
                     packetId,
                     isConfirmed ? successCode : Reason.REFUSED.code);
         }
+    }
+
+    private String describeRefusal() {
+        return "a publish was refused, because a queue or the retained store "
+                + publisher.firstRefusal().description();
     }
 
     /** Completes on the event loop when all publishes have their results. */

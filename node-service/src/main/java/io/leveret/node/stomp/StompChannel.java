@@ -304,8 +304,9 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     public void onSendRefused(String destination, @Nullable String receipt) {
         host.close(StompException.fatal(
                         "Message refused",
-                        "A queue behind '" + destination + "' has refused a message: it is full and rejects publishes,"
-                                + " or it has no leader. Send all messages since the last RECEIPT again later.")
+                        "A queue behind '" + destination + "' has refused a message: it "
+                                + channel.publisher().firstRefusal().description()
+                                + ". Send all messages since the last RECEIPT again later.")
                 .withHeader("receipt-id", receipt));
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.conservation;
 
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.PublishPath;
@@ -50,8 +51,10 @@ final class PublishingClient implements Publisher {
     }
 
     @Override
-    public void onPublishResult(long number, boolean isConfirmed) {
-        complete(inFlight.remove(number), isConfirmed ? Publication.Result.CONFIRMED : Publication.Result.NACKED);
+    public void onPublishResult(long number, PublishOutcome outcome) {
+        complete(
+                inFlight.remove(number),
+                outcome.isConfirmed() ? Publication.Result.CONFIRMED : Publication.Result.NACKED);
     }
 
     private void complete(Publication message, Publication.Result result) {

@@ -10,6 +10,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.KeyMemory;
@@ -229,7 +230,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
+    public void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome) {
         throw unused();
     }
 

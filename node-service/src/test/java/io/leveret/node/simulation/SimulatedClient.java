@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.core.Claim;
@@ -89,10 +90,11 @@ final class SimulatedClient {
         }
 
         @Override
-        public void onResult(long number, boolean isConfirmed) {
+        public void onResult(long number, PublishOutcome outcome) {
+            boolean isConfirmed = outcome.isConfirmed();
             node.cluster.trace(() -> "origin " + key + " number " + number + (isConfirmed ? " confirmed" : " refused"));
             if (deadLetters != null) {
-                node.cluster.deadLetters.answered(node, deadLetters, number, isConfirmed);
+                node.cluster.deadLetters.answered(node, deadLetters, number, outcome);
                 return;
             }
             List<PublishId> acked = committing.remove(number);

@@ -11,6 +11,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -121,10 +122,10 @@ final class SimulatedDeadLetters {
     }
 
     /** The answer reaches the event loop of the source later. */
-    void answered(SimulatedNode there, Publisher deadLetters, long number, boolean isConfirmed) {
+    void answered(SimulatedNode there, Publisher deadLetters, long number, PublishOutcome outcome) {
         SimulatedNode here = there.counterpart;
         if (here.replica != null) {
-            here.later(here.replica, () -> deadLetters.onPublishResult(number, isConfirmed));
+            here.later(here.replica, () -> deadLetters.onPublishResult(number, outcome));
         }
     }
 

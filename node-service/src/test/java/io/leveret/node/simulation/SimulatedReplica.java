@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.BodyReader;
 import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
@@ -510,8 +511,8 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        if (isConfirmed) {
+    public void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome) {
+        if (outcome.isConfirmed()) {
             node.cluster.ledger(stream.incarnation()).answering(channel, from, to, placement, leader.committed());
         } else {
             checkNotPassive("nacks");
@@ -521,7 +522,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                     >= node.cluster.settings().minInSync();
             node.cluster.ledger(stream.incarnation()).refusing(channel, from, to, isEnough ? state : null);
         }
-        node.answer(channel, stream.incarnation(), new OriginMessage.PublishResult(channel, from, to, isConfirmed));
+        node.answer(channel, stream.incarnation(), new OriginMessage.PublishResult(channel, from, to, outcome));
     }
 
     @Override

@@ -234,7 +234,8 @@ final class DeadLetterLoader {
      * because a link or that leader may hold them.
      */
     void markStalled() {
-        for (SendAttempt attempt : inFlight.values().stream().flatMap(List::stream).toList()) {
+        for (SendAttempt attempt :
+                inFlight.values().stream().flatMap(List::stream).toList()) {
             if (attempt.isActive() && attempt.awaited.stream().anyMatch(target -> target.handle.isStalled())) {
                 attempt.state = State.STALLED;
                 activeCount--;

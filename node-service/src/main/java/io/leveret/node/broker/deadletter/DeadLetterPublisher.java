@@ -17,6 +17,7 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.DeadLetterForwarder;
 import io.leveret.node.broker.queue.core.DeadLetterStore;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
+import io.leveret.node.broker.vhost.ConfirmAggregator.Refusal;
 import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import io.leveret.node.runtime.SerialExecutor;
@@ -163,6 +164,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
 
     private void route(Loaded letter) {
         SendAttempt attempt = letter.attempt;
+        confirms.setOrdered(routes.isAtLeastOnce()); // otherwise a full target's refusal is final
         if (attempt.isObsolete()) {
             loader.release(attempt);
             return;
@@ -297,7 +299,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             }
             TargetQueue target = target(queue);
             attempt.awaited.remove(target);
-            if (outcome == PublishOutcome.CONFIRMED) {
+            if (outcome.isConfirmed()) {
                 target.onCompleted();
             } else {
                 onRefused(attempt, target, outcome, route.message().body().length);
@@ -322,30 +324,37 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         }
     }
 
-    private void onRefused(SendAttempt attempt, TargetQueue target, PublishOutcome outcome, int bodyBytes) {
+    private void onRefused(SendAttempt attempt, TargetQueue target, PublishOutcome reported, int bodyBytes) {
         QueueSettings settings = routes.settingsOf(target.handle);
-        boolean isFull = settings.mayRefusePublishes() && outcome != PublishOutcome.ABORTED;
-        String name = "queue '" + target.handle.name().value() + "'";
+        boolean isFull = reported == PublishOutcome.FULL
+                || (reported == PublishOutcome.UNKNOWN && target.checkFull(settings, bodyBytes, executor));
+        String cause = new Refusal(target.handle, isFull ? PublishOutcome.FULL : reported).describe();
         if (isFull && !routes.isAtLeastOnce()) {
-            logDiscard(name + " is full");
+            logDiscard(cause);
             refusedIds.add(attempt.id);
             attempt.refusedBy = target.handle.name().value();
             target.onCompleted();
             return;
         }
-        logBlockage(name + (isFull ? " is full" : " is unavailable"));
+        // Even if this leader is full, its predecessor may have got the same publish, and delivered it.
         resentIds.add(attempt.id);
         if (isFull && bodyBytes > settings.maxLengthBytes()) {
             // It waits for a higher limit outside the target's list, where it would block the smaller ones behind it.
+            logBlockage(cause);
             unroutableKind = DeadLetterBlockage.Kind.TARGET_FULL;
             undersizedTarget = target.handle.name().value();
             target.onCompleted();
             backlog.parkUnroutable(attempt.id);
+            return;
+        }
+        if (reported == PublishOutcome.OUT_OF_ORDER) {
+            target.onOutOfOrder();
         } else {
+            logBlockage(cause);
             target.isFull = isFull;
             target.onFailed(executor, () -> resume(target));
-            backlog.park(attempt.id, target.waiting);
         }
+        backlog.park(attempt.id, target.waiting);
     }
 
     private void complete(SendAttempt attempt, MessageOutcome outcome) {

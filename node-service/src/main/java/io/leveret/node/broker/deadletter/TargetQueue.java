@@ -4,6 +4,8 @@ import io.leveret.model.Backoff;
 import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ final class TargetQueue {
     private long window = Integer.MAX_VALUE;
     private long retries;
     private boolean isBackingOff;
+    private @Nullable QueueStatistics statistics;
+    private boolean isFetchingStatistics;
 
     TargetQueue(QueueHandle handle) {
         this.handle = handle;
@@ -78,6 +82,35 @@ final class TargetQueue {
             window++;
             retries = 0;
         }
+    }
+
+    /** Called when a dead letter was sent behind a refused one. It is sent again once nothing is in flight. */
+    void onOutOfOrder() {
+        inFlightCount--;
+        window = 1;
+    }
+
+    /**
+     * Interprets a refusal without a reason, which occurs during an upgrade from 1.3.0. Returns whether the length that
+     * the queue reported after an earlier one leaves no capacity for the message, and requests the length again.
+     */
+    boolean checkFull(QueueSettings settings, int bodyBytes, SerialExecutor executor) {
+        if (!settings.mayRefusePublishes()) {
+            return false;
+        }
+        if (!isFetchingStatistics) {
+            isFetchingStatistics = true;
+            handle.statistics()
+                    .whenComplete((fetched, failure) -> executor.execute(() -> {
+                        isFetchingStatistics = false;
+                        statistics = fetched;
+                    }));
+        }
+        QueueStatistics known = statistics;
+        return known != null
+                && !settings.allows(
+                        known.ready() + known.retries().count() + 1,
+                        known.readyBytes() + known.retries().bytes() + bodyBytes);
     }
 
     /** Called when a dead letter must be sent again. {@code onRetry} runs when the backoff ends. */

@@ -105,7 +105,9 @@ public enum Feature {
     /** An older node cannot apply {@code ClusterCommand.ForgetUnchanged}. */
     NODE_CLEANUP(Level.V1_4_0, "Forget members that are down and that peer discovery no longer lists"),
     /** An older node cannot apply {@code ClusterCommand.Release}, and ends a holder's status when its node restarts. */
-    HOLDER_RELEASE(Level.V1_4_0, "Let a restarted replica lead unless its leader has committed without it");
+    HOLDER_RELEASE(Level.V1_4_0, "Let a restarted replica lead unless its leader has committed without it"),
+    /** An older node closes the inter-node link if a nack has a reason. */
+    REFUSAL_REASONS(Level.V1_4_0, "Tell a publisher's node why a queue has refused a message");
 
     /** The releases that introduced features, in order. A cluster has the highest level among its stored flags. */
     public enum Level {

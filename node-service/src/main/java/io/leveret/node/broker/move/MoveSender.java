@@ -6,6 +6,7 @@ import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
+import io.leveret.node.broker.vhost.ConfirmAggregator.Refusal;
 import io.leveret.node.broker.vhost.RoutedMessage;
 import io.leveret.node.broker.vhost.StaleDefinitionsException;
 import java.util.ArrayList;
@@ -126,25 +127,27 @@ final class MoveSender {
         if (isDryRun || route.queues().isEmpty()) {
             return CompletableFuture.completedFuture(new SendResult(delivery, route));
         }
-        CompletableFuture<List<QueueHandle>> response = new CompletableFuture<>();
+        CompletableFuture<List<Refusal>> response = new CompletableFuture<>();
         confirms.publish(
                 resolver.publishPath(),
                 new RoutedMessage(message, route.queues()),
                 delivery.isRedelivered(),
                 response::complete);
-        return response.thenApply(nackedBy -> new SendResult(delivery, applyConfirms(route, nackedBy)));
+        return response.thenApply(refusals -> new SendResult(delivery, applyConfirms(route, refusals)));
     }
 
-    private MoveRoute applyConfirms(MoveRoute route, List<QueueHandle> nackedBy) {
-        if (nackedBy.isEmpty()) {
+    private MoveRoute applyConfirms(MoveRoute route, List<Refusal> refusals) {
+        if (refusals.isEmpty()) {
             return route;
         }
-        QueueHandle queue = nackedBy.get(0);
+        Refusal refusal = refusals.get(0);
         return MoveRoute.failed(
                 route.message(),
-                queue.isDeleted()
+                refusal.queue().isDeleted()
                         ? "the destination was deleted"
-                        : exclude(queue, "did not confirm: it is full, or has no leader, or too few mirrors"));
+                        : exclude(
+                                refusal.queue(),
+                                "did not confirm: it " + refusal.reason().description()));
     }
 
     private String exclude(QueueHandle queue, String reason) {

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -18,6 +19,10 @@ public final class PublishTargets {
             queues.removeIf(QueueHandle::isDeleted);
             pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, 2 * queues.size());
         }
+    }
+
+    public List<QueueHandle> toList() {
+        return List.copyOf(queues);
     }
 
     /** Notifies the queues that the publisher has closed, and clears the set. */

@@ -25,6 +25,14 @@ public interface Publisher {
         return false;
     }
 
+    /**
+     * Whether a queue that refuses a publish must also refuse those in flight behind it, because the publisher will
+     * repeat them all in order. A queue reads this when it gets the publisher's first message.
+     */
+    default boolean isOrdered() {
+        return false;
+    }
+
     /** Whether the publishes move existing messages, which a queue must accept even if it knows their keys. */
     default boolean bypassesDeduplication() {
         return false;
@@ -52,5 +60,5 @@ public interface Publisher {
      * Called exactly once per {@link QueueHandle#publish}, with its sequence number. A publish is confirmed if the
      * queue holds the message safely or was deleted, and not if the queue refused it or missed the deadline.
      */
-    void onPublishResult(long number, boolean isConfirmed);
+    void onPublishResult(long number, PublishOutcome outcome);
 }

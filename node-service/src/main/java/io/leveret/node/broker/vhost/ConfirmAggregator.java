@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publisher for sources other than client channels. Aggregates the results from all destination queues into one per
- * message: the list of queues that refused it, which is empty for a confirm. A deleted queue counts as refusing, because
- * callers remove their own copy after a confirm. Owned by its executor.
+ * message: the queues that refused it with their reasons, which is empty for a confirm. A deleted queue counts as
+ * refusing, because callers remove their own copy after a confirm. Owned by its executor.
  *
  * <p>The caller must limit the memory used by its messages. A message routed to several queues waits until memory for
  * its copies is reserved in {@link PublishMemory}, and later messages wait behind it.
@@ -46,6 +46,7 @@ public final class ConfirmAggregator implements Publisher {
     /** The publish that last did not fit into the memory quota for stalled queues. Retried first, to avoid scans. */
     private long firstUnmovedNumber;
 
+    private boolean isOrdered;
     private boolean isSending;
     private boolean isClosing;
     /** Set by the first publish. All publishes of an aggregator have the same {@link PublishSource}. */
@@ -62,6 +63,13 @@ public final class ConfirmAggregator implements Publisher {
         this.isResentByOthers = isResentByOthers;
         this.source = source;
         this.ackOutcome = ackOutcome;
+    }
+
+    /** A queue that has not confirmed a message, and why. */
+    public record Refusal(QueueHandle queue, PublishOutcome reason) {
+        public String describe() {
+            return "queue '" + queue.name().value() + "' " + reason.description();
+        }
     }
 
     /** Follows the copies of one message separately. Called on the aggregator's executor. */
@@ -87,13 +95,13 @@ public final class ConfirmAggregator implements Publisher {
     private record PendingPublish(PublishPath path, RoutedMessage routed, boolean isRedelivered, Outcome outcome) {}
 
     private static final class Outcome {
-        private final Consumer<List<QueueHandle>> onDone;
-        private final List<QueueHandle> nackedBy = new ArrayList<>();
+        private final Consumer<List<Refusal>> onDone;
+        private final List<Refusal> refusals = new ArrayList<>();
         private int pending;
         private @Nullable Charge charge;
         private @Nullable CopyListener listener;
 
-        Outcome(int pending, Consumer<List<QueueHandle>> onDone) {
+        Outcome(int pending, Consumer<List<Refusal>> onDone) {
             this.pending = pending;
             this.onDone = onDone;
         }
@@ -101,15 +109,14 @@ public final class ConfirmAggregator implements Publisher {
         void record(QueueHandle queue, PublishOutcome result) {
             if (listener != null) {
                 listener.onResult(queue, result);
-            } else if (result != PublishOutcome.CONFIRMED) {
-                nackedBy.add(queue);
+            } else if (!result.isConfirmed()) {
+                refusals.add(new Refusal(queue, result));
             }
         }
     }
 
     /** Publishes a message. {@code onDone} receives the queues that refused it, possibly during this call. */
-    public void publish(
-            PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onDone) {
+    public void publish(PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<Refusal>> onDone) {
         waiting.add(new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onDone)));
         sendWaiting();
     }
@@ -186,22 +193,25 @@ public final class ConfirmAggregator implements Publisher {
             if (listener.isInOrder(queue)) {
                 queues.add(queue);
             } else {
-                complete(registerCopy(next.outcome, queue), PublishOutcome.ABORTED);
+                onPublishResult(registerCopy(next.outcome, queue), PublishOutcome.OUT_OF_ORDER);
             }
         }
         return new RoutedMessage(next.routed.message(), queues);
     }
 
-    /** Publishes the messages and closes. Returns the number refused. May be called from any thread. */
-    public CompletionStage<Integer> publishAndClose(
+    /** Publishes the messages and closes. Returns one refusal per refused message. May be called from any thread. */
+    public CompletionStage<List<Refusal>> publishAndClose(
             PublishPath path, List<RoutedMessage> batch, boolean isRedelivered) {
-        CompletionStage<Integer> refused = CompletableFuture.completedFuture(0);
+        CompletionStage<List<Refusal>> refused = CompletableFuture.completedFuture(new ArrayList<>());
         for (RoutedMessage message : batch) {
-            CompletableFuture<List<QueueHandle>> result = new CompletableFuture<>();
+            CompletableFuture<List<Refusal>> result = new CompletableFuture<>();
             executor.execute(() -> publish(path, message, isRedelivered, result::complete));
-            refused = refused.thenCombine(result, (count, nackedBy) -> nackedBy.isEmpty() ? count : count + 1);
+            refused = refused.thenCombine(result, (all, refusals) -> {
+                refusals.stream().limit(1).forEach(all::add);
+                return all;
+            });
         }
-        return refused.whenCompleteAsync((count, error) -> close(), executor);
+        return refused.whenCompleteAsync((all, error) -> close(), executor);
     }
 
     /** Acks messages by id. The result is true if they have been permanently removed from the queue. */
@@ -210,7 +220,7 @@ public final class ConfirmAggregator implements Publisher {
         queue.settle(
                 this,
                 registerCopy(
-                        new Outcome(1, nackedBy -> result.complete(nackedBy.isEmpty() || queue.isDeleted())), queue),
+                        new Outcome(1, refusals -> result.complete(refusals.isEmpty() || queue.isDeleted())), queue),
                 ids);
         return result;
     }
@@ -224,21 +234,17 @@ public final class ConfirmAggregator implements Publisher {
     }
 
     @Override
-    public void onPublishResult(long number, boolean isConfirmed) {
-        complete(number, isConfirmed ? PublishOutcome.CONFIRMED : PublishOutcome.UNKNOWN);
-    }
-
-    private void complete(long number, PublishOutcome result) {
+    public void onPublishResult(long number, PublishOutcome result) {
         InFlightCopy copy = inFlight.remove(number);
         if (copy == null) {
             return;
         }
         copy.releaseMemory();
         if (copy.queue != null) {
-            copy.outcome.record(copy.queue, copy.queue.isDeleted() ? PublishOutcome.UNKNOWN : result);
+            copy.outcome.record(copy.queue, copy.queue.isDeleted() ? PublishOutcome.DELETED : result);
         }
         if (--copy.outcome.pending == 0) {
-            copy.outcome.onDone.accept(copy.outcome.nackedBy);
+            copy.outcome.onDone.accept(copy.outcome.refusals);
         }
         if (reservation == null) {
             sendWaiting();
@@ -256,7 +262,20 @@ public final class ConfirmAggregator implements Publisher {
                 .sorted()
                 .toList();
         queue.onPublisherClosed(this);
-        numbers.forEach(number -> complete(number, PublishOutcome.ABORTED));
+        numbers.forEach(number -> onPublishResult(number, PublishOutcome.UNAVAILABLE));
+    }
+
+    /** Changes {@link #isOrdered}. Queues read it once, so a change {@linkplain #abort aborts} all that is in flight. */
+    public void setOrdered(boolean ordered) {
+        if (isOrdered != ordered) {
+            isOrdered = ordered;
+            targets.toList().forEach(this::abort);
+        }
+    }
+
+    @Override
+    public boolean isOrdered() {
+        return isOrdered;
     }
 
     @Override

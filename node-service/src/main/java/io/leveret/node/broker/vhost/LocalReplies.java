@@ -1,6 +1,7 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
@@ -53,14 +54,15 @@ public final class LocalReplies implements ReplyRoutes {
         ReplyConsumer consumer = find(address);
         SerialExecutor publisherExecutor = publisher.executor();
         if (consumer == null) {
-            publisher.onPublishResult(number, true);
+            publisher.onPublishResult(number, PublishOutcome.CONFIRMED);
         } else if (consumer.executor().loop() == publisherExecutor.loop()) {
             consumer.deliver(message);
-            publisher.onPublishResult(number, true);
+            publisher.onPublishResult(number, PublishOutcome.CONFIRMED);
         } else {
             publisherExecutor.handOver(consumer.executor(), () -> {
                 consumer.deliver(message);
-                consumer.executor().handOver(publisherExecutor, () -> publisher.onPublishResult(number, true));
+                consumer.executor()
+                        .handOver(publisherExecutor, () -> publisher.onPublishResult(number, PublishOutcome.CONFIRMED));
             });
         }
     }

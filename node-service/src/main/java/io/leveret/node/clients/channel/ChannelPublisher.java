@@ -2,6 +2,7 @@ package io.leveret.node.clients.channel;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
@@ -77,6 +78,9 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private @Nullable CompletableFuture<Void> windowOpened;
 
     private @Nullable CompletableFuture<Void> copiesReserved;
+
+    private long firstRefusedNumber = Long.MAX_VALUE;
+    private PublishOutcome firstRefusal = PublishOutcome.UNKNOWN;
 
     private boolean isBatchEndScheduled;
     private boolean isAwaitingLease;
@@ -304,7 +308,9 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         isCurrentStored = stored != null;
         if (stored != null) {
             context.window().addCopy(charge);
-            stored.thenAccept(isStored -> executor().execute(() -> onPublishResult(number, isStored)));
+            stored.thenAccept(isStored -> executor()
+                    .execute(() ->
+                            onPublishResult(number, isStored ? PublishOutcome.CONFIRMED : PublishOutcome.UNKNOWN)));
         } else if (routed.queues().isEmpty()) {
             returnOrDrop(publish.isMandatory(), message, routed.replies().isEmpty());
         }
@@ -380,7 +386,12 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     @Override
-    public void onPublishResult(long number, boolean isConfirmed) {
+    public void onPublishResult(long number, PublishOutcome outcome) {
+        boolean isConfirmed = outcome.isConfirmed();
+        if (!isConfirmed && number < firstRefusedNumber) {
+            firstRefusedNumber = number;
+            firstRefusal = outcome;
+        }
         confirms.onResult(number, isConfirmed);
         if (isClosed) {
             return;
@@ -390,6 +401,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         }
         scheduleBatchEnd();
         context.readingGate().onWindowReleased();
+    }
+
+    /** Returns why the earliest of the channel's refused publishes was refused, for protocols that can say so. */
+    public PublishOutcome firstRefusal() {
+        return firstRefusal;
     }
 
     @Override

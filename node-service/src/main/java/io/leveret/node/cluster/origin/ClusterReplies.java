@@ -2,6 +2,7 @@ package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.ReplyAddress;
@@ -96,7 +97,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         NodeName node = context.nodeName(to.node());
         PeerLink link = node == null ? null : transport.link(node);
         if (link == null) {
-            publisher.onPublishResult(number, true);
+            publisher.onPublishResult(number, PublishOutcome.CONFIRMED);
             return;
         }
         Route route = new Route(link, publisher.executor());
@@ -120,7 +121,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
                         RemoteFrame.replyHead(reply.to(), message),
                         ByteBuffer.wrap(message.header()),
                         ByteBuffer.wrap(message.body()));
-        reply.publisher().onPublishResult(reply.number(), true);
+        reply.publisher().onPublishResult(reply.number(), PublishOutcome.CONFIRMED);
     }
 
     /** Sends pending replies while the link is writable, or drops them if it closed. Runs on the route's executor. */
@@ -132,7 +133,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         while (!queue.isEmpty()) {
             if (!route.link().isOpen()) {
                 PendingReply dropped = queue.remove();
-                dropped.publisher().onPublishResult(dropped.number(), true);
+                dropped.publisher().onPublishResult(dropped.number(), PublishOutcome.CONFIRMED);
             } else if (route.link().isWritable(TrafficClass.CLIENT)) {
                 send(route, queue.remove());
             } else {

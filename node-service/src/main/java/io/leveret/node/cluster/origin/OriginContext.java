@@ -3,10 +3,12 @@ package io.leveret.node.cluster.origin;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.context.NodeNumbers;
+import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,15 @@ final class OriginContext {
     Message toCompatible(Message message) {
         return message.isPossibleRetry() && !store.cluster().isEnabled(Feature.TRANSACTIONAL_RETRY)
                 ? message.withPossibleRetry(false)
+                : message;
+    }
+
+    /** Removes the reason from a refusal while a member may be unable to decode it. */
+    OriginMessage.ToOrigin toCompatible(OriginMessage.ToOrigin message) {
+        return message instanceof OriginMessage.PublishResult result
+                        && !result.outcome().isConfirmed()
+                        && !store.cluster().isEnabled(Feature.REFUSAL_REASONS)
+                ? new OriginMessage.PublishResult(result.channel(), result.from(), result.to(), PublishOutcome.UNKNOWN)
                 : message;
     }
 

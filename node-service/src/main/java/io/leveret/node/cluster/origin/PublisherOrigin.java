@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
@@ -271,8 +272,8 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     }
 
     @Override
-    public void onResult(long number, boolean isConfirmed) {
-        publisher.onPublishResult(number, isConfirmed);
+    public void onResult(long number, PublishOutcome outcome) {
+        publisher.onPublishResult(number, outcome);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.origin;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
@@ -38,7 +39,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     void publish(Publisher publisher, long number, Message message) {
         PublisherOrigin origin = getOrOpen(publisher);
         if ((route.leader().isLost() || route.wasDeletedAsEmpty()) && publisher.deadLetterSource() == null) {
-            publisher.onPublishResult(number, false);
+            publisher.onPublishResult(number, route.isDeleted() ? PublishOutcome.DELETED : PublishOutcome.UNAVAILABLE);
         } else {
             origin.publish(number, context.toCompatible(message), false);
         }
@@ -51,7 +52,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     void settle(Publisher publisher, long number, IdRangeSet ids) {
         PublisherOrigin origin = getOrOpen(publisher);
         if (route.leader().isLost()) {
-            publisher.onPublishResult(number, false);
+            publisher.onPublishResult(number, PublishOutcome.UNAVAILABLE);
         } else {
             origin.settle(number, ids);
         }

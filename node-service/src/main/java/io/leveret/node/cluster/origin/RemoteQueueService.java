@@ -153,7 +153,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             RemoteFrame.withoutPayload(RemoteFrame.TO_ORIGIN, incarnation),
-                            OriginMessageCodec.encodeHead(message));
+                            OriginMessageCodec.encodeHead(context.toCompatible(message)));
         }
     }
 

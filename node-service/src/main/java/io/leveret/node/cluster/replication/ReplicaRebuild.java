@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.server.ConditionLog;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.cluster.replication.context.FailureHistory;
 import io.leveret.node.cluster.replication.context.ReplicaComponents;
 import io.leveret.node.cluster.replication.context.ReplicaContext;
@@ -219,14 +220,14 @@ final class ReplicaRebuild {
     /** Nacks a publisher's request immediately, because the queue will not have a working leader soon. */
     void refuse(OriginMessage.ToLeader message, ReplicaComponents replica) {
         if (message instanceof OriginMessage.Publish publish) {
-            replica.sendToOrigin(
-                    new OriginMessage.PublishResult(publish.channel(), publish.number(), publish.number(), false));
+            replica.sendToOrigin(new OriginMessage.PublishResult(
+                    publish.channel(), publish.number(), publish.number(), PublishOutcome.UNAVAILABLE));
         } else if (message instanceof OriginMessage.Settle settle) {
-            replica.sendToOrigin(
-                    new OriginMessage.PublishResult(settle.channel(), settle.number(), settle.number(), false));
+            replica.sendToOrigin(new OriginMessage.PublishResult(
+                    settle.channel(), settle.number(), settle.number(), PublishOutcome.UNAVAILABLE));
         } else if (message instanceof OriginMessage.Close close) {
-            replica.sendToOrigin(
-                    new OriginMessage.PublishResult(close.channel(), close.number(), close.number(), true));
+            replica.sendToOrigin(new OriginMessage.PublishResult(
+                    close.channel(), close.number(), close.number(), PublishOutcome.CONFIRMED));
         }
     }
 

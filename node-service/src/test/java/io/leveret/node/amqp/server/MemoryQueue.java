@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -128,8 +129,9 @@ public final class MemoryQueue implements QueueHandle {
         lastMessage = message;
         hand(publisher.executor(), () -> {
             boolean isTaken = leader.publish(message, null, 0, false) != null;
-            Runnable answer =
-                    () -> executor.handOver(publisher.executor(), () -> publisher.onPublishResult(number, isTaken));
+            Runnable answer = () -> executor.handOver(
+                    publisher.executor(),
+                    () -> publisher.onPublishResult(number, isTaken ? PublishOutcome.CONFIRMED : PublishOutcome.FULL));
             if (isStuck) {
                 stuckAnswers.add(answer);
             } else {
@@ -142,8 +144,8 @@ public final class MemoryQueue implements QueueHandle {
     public void settle(Publisher publisher, long number, IdRangeSet ids) {
         hand(publisher.executor(), () -> {
             leader.settle(ids, publisher.ackOutcome());
-            Runnable answer =
-                    () -> executor.handOver(publisher.executor(), () -> publisher.onPublishResult(number, true));
+            Runnable answer = () -> executor.handOver(
+                    publisher.executor(), () -> publisher.onPublishResult(number, PublishOutcome.CONFIRMED));
             if (isStuck) {
                 stuckAnswers.add(answer);
             } else {

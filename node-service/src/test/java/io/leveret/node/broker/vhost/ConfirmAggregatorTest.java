@@ -100,7 +100,7 @@ class ConfirmAggregatorTest extends VhostFixture {
         confirms.close();
 
         assertThat(fanout.get(0).messages).isEmpty();
-        assertThat(results.remove(fanout.get(0))).isEqualTo(PublishOutcome.ABORTED);
+        assertThat(results.remove(fanout.get(0))).isEqualTo(PublishOutcome.OUT_OF_ORDER);
         assertThat(results.values()).hasSize(fanout.size() - 1).containsOnly(PublishOutcome.CONFIRMED);
         assertThat(pool.bytes()).isZero();
     }
@@ -135,7 +135,7 @@ class ConfirmAggregatorTest extends VhostFixture {
         StoredQueue full = new StoredQueue(QueueName.of("/", "full"));
         full.isRefusing = true;
         ConfirmAggregator confirms = vhosts.newPublisher(new ManualExecutor(timers), false);
-        List<List<QueueHandle>> answers = new ArrayList<>();
+        List<List<ConfirmAggregator.Refusal>> answers = new ArrayList<>();
 
         for (List<QueueHandle> each : List.<List<QueueHandle>>of(List.of(full, taking), List.of(taking), List.of())) {
             confirms.publish(
@@ -146,7 +146,9 @@ class ConfirmAggregatorTest extends VhostFixture {
         }
         confirms.close();
 
-        assertThat(answers).containsExactly(List.of(full), List.of(), List.of());
+        assertThat(answers)
+                .containsExactly(
+                        List.of(new ConfirmAggregator.Refusal(full, PublishOutcome.FULL)), List.of(), List.of());
         assertThat(taking.messages).hasSize(2);
         assertThat(List.of(taking.closedPublishers, full.closedPublishers)).containsOnly(1);
     }

@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -25,11 +26,13 @@ public final class StoredQueue implements QueueHandle {
     int consumers;
     boolean isUnavailable;
     public boolean isRefusing;
+    public PublishOutcome refusal = PublishOutcome.FULL;
     public boolean isDeleted;
     public boolean isStalled;
     public boolean hasLeader = true;
     private final List<Runnable> withheld = new ArrayList<>();
-    int closedPublishers;
+    public int closedPublishers;
+    public Publisher lastPublisher;
     Runnable beforeCounts = () -> {};
     public final List<Message> messages = new ArrayList<>();
     public final List<String> settledDeadLetters = new ArrayList<>();
@@ -51,11 +54,12 @@ public final class StoredQueue implements QueueHandle {
     @Override
     public void publish(Publisher publisher, long number, Message message) {
         ready++;
+        lastPublisher = publisher;
         messages.add(message);
         if (isStalled) {
-            withheld.add(() -> publisher.onPublishResult(number, true));
+            withheld.add(() -> publisher.onPublishResult(number, PublishOutcome.CONFIRMED));
         } else {
-            publisher.onPublishResult(number, !isRefusing);
+            publisher.onPublishResult(number, isRefusing ? refusal : PublishOutcome.CONFIRMED);
         }
     }
 
@@ -125,7 +129,7 @@ public final class StoredQueue implements QueueHandle {
 
     @Override
     public CompletionStage<QueueStatistics> statistics() {
-        throw new UnsupportedOperationException();
+        return CompletableFuture.completedFuture(null);
     }
 
     private static <T> CompletionStage<T> unavailable() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.broker.vhost.ReplyConsumer;
@@ -35,9 +36,9 @@ class ClusterRepliesTest {
 
     private record Responder(SerialExecutor executor, Queue<Long> answered) implements Publisher {
         @Override
-        public void onPublishResult(long number, boolean isConfirmed) {
+        public void onPublishResult(long number, PublishOutcome outcome) {
             executor.assertInExecutor();
-            assertThat(isConfirmed).isTrue();
+            assertThat(outcome.isConfirmed()).isTrue();
             answered.add(number);
         }
     }

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.SerialExecutor;
@@ -20,6 +21,7 @@ final class TestPublisher implements Publisher {
 
     volatile boolean isStallReported;
     volatile boolean mayLinger;
+    volatile PublishOutcome lastOutcome;
 
     TestPublisher(QueueHandle queue, SerialExecutor executor) {
         this.queue = queue;
@@ -63,9 +65,10 @@ final class TestPublisher implements Publisher {
     }
 
     @Override
-    public void onPublishResult(long number, boolean isConfirmed) {
+    public void onPublishResult(long number, PublishOutcome outcome) {
         executor.assertInExecutor();
+        lastOutcome = outcome;
         boolean isFirst = !confirmed.contains(number) && !refused.contains(number);
-        (isFirst ? isConfirmed ? confirmed : refused : answeredTwice).add(number);
+        (isFirst ? outcome.isConfirmed() ? confirmed : refused : answeredTwice).add(number);
     }
 }

@@ -13,9 +13,13 @@ public record ChannelKey(int node, long boot, long channel) {
     private static final long MOVES = 1L << 59;
     private static final long DELETES = 1L << 58;
 
+    /** See {@link Publisher#isOrdered}. Older leaders ignore it. */
+    static final long ORDERED = 1L << 57;
+
     /** Returns the bits to set in the number of a publisher's channel. */
     public static long flagsOf(Publisher publisher) {
         return (publisher.bypassesDeduplication() ? BYPASSES_DEDUPLICATION : 0)
+                | (publisher.isOrdered() ? ORDERED : 0)
                 | (publisher.ackOutcome() == MessageOutcome.MOVED ? MOVES : 0)
                 | (publisher.ackOutcome() == MessageOutcome.DELETED ? DELETES : 0);
     }
@@ -29,6 +33,10 @@ public record ChannelKey(int node, long boot, long channel) {
 
     boolean isDeduplicated() {
         return (channel & BYPASSES_DEDUPLICATION) == 0;
+    }
+
+    boolean isOrdered() {
+        return (channel & ORDERED) != 0;
     }
 
     static ChannelKey of(PublishId publishId) {

@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,11 @@ public interface LeaderOutput extends ReplicaOutput {
      */
     @Nullable
     MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent);
+
+    /** Returns why {@link #accept} has just rejected this message. */
+    default PublishOutcome explainRefusal(Message message) {
+        return PublishOutcome.UNKNOWN;
+    }
 
     /** Returns true, and counts the message as dropped, if the queue has accepted one with the same key. */
     default boolean deduplicate(Message message) {
@@ -67,7 +73,7 @@ public interface LeaderOutput extends ReplicaOutput {
     void onMerged(MessageId id);
 
     /** Confirms or nacks a range of a channel's publishes, except those that already have a result. */
-    void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed);
+    void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome);
 
     /** Rejects a channel's publishing session, so that the publisher's node must open a new one. */
     void sendNotLeader(ChannelKey channel, long epoch, long session);

@@ -14,6 +14,8 @@ final class OriginChannel {
     long session;
     /** The number of the last publish received in the session. */
     long lastNumber;
+    /** In an ordered channel, the number of the last publish that was refused in the session, or 0. */
+    long lastRefusedNumber;
     /** The range of publish numbers being coalesced into one confirm. Empty while {@code confirmTo} is 0. */
     long confirmFrom;
 

@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,8 @@ public final class OriginCore {
     private int count;
     private int pendingCount;
     private long lastNumber;
+    /** Dead letters up to this number were sent before the last refusal was known. */
+    private long lastNumberAtRefusal;
 
     private int leader = ReplicaSet.NO_NODE;
     private long epoch;
@@ -121,7 +124,7 @@ public final class OriginCore {
         }
         lastNumber = number;
         if (state == SessionState.QUEUE_DELETED) {
-            output.onResult(number, true);
+            output.onResult(number, PublishOutcome.CONFIRMED);
             return;
         }
         if (count == numbers.length) {
@@ -173,6 +176,10 @@ public final class OriginCore {
         if (leader == ReplicaSet.NO_NODE || state != SessionState.NONE || channelState == ChannelState.FINISHED) {
             return;
         }
+        if (count > 0 && numbers[head] <= lastNumberAtRefusal) {
+            // A resend would overtake the refused dead letter, so the source must repeat them all.
+            completeRange(0, lastNumber, PublishOutcome.UNAVAILABLE);
+        }
         state = SessionState.OPEN;
         channelState = channelState == ChannelState.CLOSE_SENT ? ChannelState.CLOSING : channelState;
         session++;
@@ -220,7 +227,10 @@ public final class OriginCore {
     /** Handles a confirm, a nack or a session rejection. After a rejection, call {@link #openSession}. */
     public void onMessage(OriginMessage.ToOrigin message) {
         if (message instanceof OriginMessage.PublishResult response) {
-            completeRange(response.from(), response.to(), response.isConfirmed());
+            if (source != null && !response.outcome().isConfirmed()) {
+                lastNumberAtRefusal = lastNumber;
+            }
+            completeRange(response.from(), response.to(), response.outcome());
         } else if (message instanceof OriginMessage.NotLeader notLeader
                 && notLeader.session() == session
                 && notLeader.epoch() == epoch) {
@@ -233,9 +243,9 @@ public final class OriginCore {
         return state == SessionState.OPEN;
     }
 
-    private void completeRange(long from, long to, boolean isConfirmed) {
+    private void completeRange(long from, long to, PublishOutcome outcome) {
         for (int i = lowerBound(from); i < count && numbers[slot(i)] <= to; i++) {
-            settle(slot(i), isConfirmed);
+            settle(slot(i), outcome);
         }
         if (channelState == ChannelState.CLOSE_SENT && from <= lastNumber + 1 && to > lastNumber) {
             finish();
@@ -243,11 +253,11 @@ public final class OriginCore {
         removeCompleted();
     }
 
-    private void settle(int slot, boolean isConfirmed) {
+    private void settle(int slot, PublishOutcome outcome) {
         if (payloads[slot] != null) {
             payloads[slot] = null;
             pendingCount--;
-            output.onResult(numbers[slot], isConfirmed);
+            output.onResult(numbers[slot], outcome);
         }
     }
 
@@ -262,7 +272,7 @@ public final class OriginCore {
     /** Nacks the publishes that are past their deadline. Call regularly. */
     public void tick(long nowNanos) {
         while (count > 0 && deadlines[head] - nowNanos <= 0) {
-            settle(head, false);
+            settle(head, PublishOutcome.UNAVAILABLE);
             head = (head + 1) & (numbers.length - 1);
             count--;
         }
@@ -280,7 +290,7 @@ public final class OriginCore {
     public void onQueueDeleted() {
         state = SessionState.QUEUE_DELETED;
         for (int i = 0; i < count; i++) {
-            settle(slot(i), true);
+            settle(slot(i), PublishOutcome.CONFIRMED);
         }
         count = 0;
         if (channelState != ChannelState.ACTIVE) {

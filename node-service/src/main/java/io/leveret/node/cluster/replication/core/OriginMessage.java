@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.PublishOutcome;
 
 /**
  * A message between a publisher's node (the origin) and a queue's leader. See docs/internals/replication.md,
@@ -81,7 +82,7 @@ public sealed interface OriginMessage {
             implements ToLeader {}
 
     /** Confirms or nacks all pending publishes of the channel in an inclusive range of numbers. */
-    record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
+    record PublishResult(ChannelKey channel, long from, long to, PublishOutcome outcome) implements ToOrigin {}
 
     /**
      * Rejects a publishing session, because this node is not the leader in that epoch, is refusing publishes, or does

@@ -6,7 +6,9 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.queue.PublishOutcome;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * 2 publish = epoch session number floor firstEpoch flags(1: 2 persistent, 4 has id, 8 may linger, 16 possible retry)
  *             [publishId] exchange routingKey (each: length bytes) headerLength bodyLength header body
  * 3 close   = epoch session number
- * 4 result  = from to confirmed(1)
+ * 4 result  = from to outcome(1: index in OUTCOMES)
  * 5 refused = epoch session
  * 6 settle  = epoch session number runs
  * 7 settled = epoch session source floor dead letters
@@ -37,6 +39,16 @@ public final class OriginMessageCodec {
     private static final int HAS_PUBLISH_ID = 4;
     private static final int MAY_LINGER = 8;
     private static final int IS_POSSIBLE_RETRY = 16;
+
+    /** The outcomes by their codes. Nodes before 1.4.0 know only the first two. */
+    private static final List<PublishOutcome> OUTCOMES = List.of(
+            PublishOutcome.UNKNOWN,
+            PublishOutcome.CONFIRMED,
+            PublishOutcome.FULL,
+            PublishOutcome.TOO_FEW_REPLICAS,
+            PublishOutcome.OVERLOADED,
+            PublishOutcome.UNAVAILABLE,
+            PublishOutcome.OUT_OF_ORDER);
 
     private OriginMessageCodec() {}
 
@@ -71,7 +83,7 @@ public final class OriginMessageCodec {
             writePrefix(out, PUBLISH_RESULT, result.channel());
             out.putVarint(result.from());
             out.putVarint(result.to());
-            out.putByte(result.isConfirmed() ? 1 : 0);
+            out.putByte(Math.max(0, OUTCOMES.indexOf(result.outcome())));
         } else if (message instanceof OriginMessage.NotLeader notLeader) {
             writePrefix(out, NOT_LEADER, notLeader.channel());
             out.putVarint(notLeader.epoch());
@@ -133,7 +145,7 @@ public final class OriginMessageCodec {
                 new OriginMessage.Settle(channel, in.getVarint(), in.getVarint(), in.getVarint(), readIds(in));
             case CLOSE -> new OriginMessage.Close(channel, in.getVarint(), in.getVarint(), in.getVarint());
             case PUBLISH_RESULT ->
-                new OriginMessage.PublishResult(channel, in.getVarint(), in.getVarint(), in.getFlag());
+                new OriginMessage.PublishResult(channel, in.getVarint(), in.getVarint(), readOutcome(in));
             case NOT_LEADER -> new OriginMessage.NotLeader(channel, in.getVarint(), in.getVarint());
             case DEAD_LETTERS_SETTLED ->
                 new OriginMessage.DeadLettersSettled(
@@ -142,6 +154,12 @@ public final class OriginMessageCodec {
         };
         in.expectEnd();
         return message;
+    }
+
+    /** A later release may add reasons for a refusal without a feature flag. */
+    private static PublishOutcome readOutcome(RecordReader in) {
+        int code = in.getByte() & 0xFF;
+        return code < OUTCOMES.size() ? OUTCOMES.get(code) : PublishOutcome.UNKNOWN;
     }
 
     private static IdRangeSet readIds(RecordReader in) {

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,31 +44,32 @@ final class PendingConfirms {
     }
 
     /** Confirms or nacks the publishes that are waiting for events up to and including {@code upTo}. */
-    void completeUpTo(MessageId upTo, boolean isConfirmed, LeaderOutput output) {
+    void completeUpTo(MessageId upTo, PublishOutcome outcome, LeaderOutput output) {
         long epoch = upTo.epoch();
         long index = upTo.index();
         while (count > 0 && (epochs[head] < epoch || (epochs[head] == epoch && indexes[head] <= index))) {
             OriginChannel channel = channels[head];
             if (channel != null) {
-                coalesce(channel, numbers[head], previousNumbers[head], isConfirmed, output);
+                coalesce(channel, numbers[head], previousNumbers[head], outcome, output);
             }
             channels[head] = null;
             head = (head + 1) & (epochs.length - 1);
             count--;
         }
         for (OriginChannel channel : channelsToFlush) {
-            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, isConfirmed);
+            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, outcome);
             channel.confirmTo = 0;
         }
         channelsToFlush.clear();
     }
 
-    private void coalesce(OriginChannel channel, long number, long previous, boolean isConfirmed, LeaderOutput output) {
+    private void coalesce(
+            OriginChannel channel, long number, long previous, PublishOutcome outcome, LeaderOutput output) {
         if (channel.confirmTo == 0) {
             channelsToFlush.add(channel);
             channel.confirmFrom = number;
         } else if (channel.confirmTo != previous) {
-            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, isConfirmed);
+            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, outcome);
             channel.confirmFrom = number;
         }
         channel.confirmTo = number;

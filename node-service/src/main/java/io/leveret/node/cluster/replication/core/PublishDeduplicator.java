@@ -1,7 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ final class PublishDeduplicator {
     private final ProtocolRules rules;
     private final long plannedSinceEpoch;
     private boolean wasDroppedForKey;
+    private PublishOutcome refusal = PublishOutcome.UNKNOWN;
 
     /** @param plannedSinceEpoch see {@link Handover#plannedSinceEpoch()} */
     PublishDeduplicator(LeaderLog log, LeaderOutput output, long plannedSinceEpoch, ProtocolRules rules) {
@@ -30,10 +33,16 @@ final class PublishDeduplicator {
         return wasDroppedForKey;
     }
 
+    /** Returns why the last {@link #process} rejected its publish. */
+    PublishOutcome refusal() {
+        return refusal;
+    }
+
     /** Returns the event that must be committed before the publish is confirmed, or null if it is rejected. */
     @Nullable
     MessageId process(OriginMessage.Publish publish, OriginChannel channel) {
         wasDroppedForKey = false;
+        refusal = PublishOutcome.UNKNOWN;
         ChannelKey key = publish.channel();
         long number = publish.number();
         PublishId deadLetterId = publish.message().publishId();
@@ -90,7 +99,7 @@ final class PublishDeduplicator {
         long firstEpoch = publish.firstEpoch();
         boolean skipCheck = plannedSinceEpoch < log.epoch() && !rules.isEnabled(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
         boolean isResent = firstEpoch != 0 && firstEpoch < plannedSinceEpoch && !skipCheck;
-        MessageId id = output.accept(publish.message().withPublishId(publishId), publishId, publish.floor(), isResent);
+        MessageId id = enqueue(publish.message().withPublishId(publishId), publishId, publish.floor(), isResent);
         if (id != null
                 && firstEpoch != 0
                 && firstEpoch < log.epoch()
@@ -98,6 +107,14 @@ final class PublishDeduplicator {
                 && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
             // An earlier leader may have cancelled its handover and accepted this publish, with both events lost.
             log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, id));
+        }
+        return id;
+    }
+
+    private @Nullable MessageId enqueue(Message message, PublishId publishId, long floor, boolean isResent) {
+        MessageId id = output.accept(message, publishId, floor, isResent);
+        if (id == null) {
+            refusal = output.explainRefusal(message);
         }
         return id;
     }
@@ -112,9 +129,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Handles a dead letter. Dead letters arrive in any order, so one that this replica has not seen is always
-     * accepted. It is flagged as resent if an earlier leader of the source queue may have sent it, because an earlier
-     * leader of this queue may then have delivered it.
+     * Handles a dead letter. Their ids arrive in any order, so one that this replica has not seen is new. It is flagged
+     * as resent if an earlier leader of the source queue may have sent it, because an earlier leader of this queue may
+     * then have delivered it.
      */
     private @Nullable MessageId handleDeadLetter(
             OriginMessage.Publish publish, PublishId deadLetterId, OriginChannel channel) {
@@ -123,8 +140,12 @@ final class PublishDeduplicator {
         MessageId acceptedId = rules.isEnabled(ProtocolRule.DEAD_LETTERS_ARE_KNOWN_BY_SOURCE)
                 ? state.dedupe().acceptedId(deadLetterId)
                 : null;
-        return acceptedId != null && state.hasOrConsumed(acceptedId)
-                ? acceptDuplicate(publish, deadLetterId, acceptedId)
-                : output.accept(publish.message(), deadLetterId, 0, publish.firstEpoch() != 0 || isInherited);
+        if (acceptedId != null && state.hasOrConsumed(acceptedId)) {
+            return acceptDuplicate(publish, deadLetterId, acceptedId);
+        } else if (channel.lastRefusedNumber != 0 && publish.floor() <= channel.lastRefusedNumber) {
+            refusal = PublishOutcome.OUT_OF_ORDER; // the floor shows that the origin may not have known of the refusal
+            return null;
+        }
+        return enqueue(publish.message(), deadLetterId, 0, publish.firstEpoch() != 0 || isInherited);
     }
 }

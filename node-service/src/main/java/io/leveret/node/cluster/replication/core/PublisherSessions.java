@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication.core;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,11 +63,12 @@ final class PublisherSessions {
     }
 
     /** Confirms or nacks the requests whose events are committed, or on disk if they need to be. */
-    void completeCommitted(boolean isConfirmed, boolean isDelayingTransients) {
+    void completeCommitted(boolean hasEnoughInSync, boolean isDelayingTransients) {
+        PublishOutcome outcome = hasEnoughInSync ? PublishOutcome.CONFIRMED : PublishOutcome.TOO_FEW_REPLICAS;
         if (!isDelayingTransients) {
-            awaitingReceipt.completeUpTo(log.committed(), isConfirmed, output);
+            awaitingReceipt.completeUpTo(log.committed(), outcome, output);
         }
-        awaitingFsync.completeUpTo(log.durable(), isConfirmed, output);
+        awaitingFsync.completeUpTo(log.durable(), outcome, output);
     }
 
     /** Rejects a request and ends its session, so that no later publish overtakes it. The sender will retry. */
@@ -93,6 +95,7 @@ final class PublisherSessions {
         if (open.session() > channel.session) {
             channel.session = open.session();
             channel.lastNumber = 0;
+            channel.lastRefusedNumber = 0;
             channel.source = open.source();
             channel.sourceEpoch = open.sourceEpoch();
         }
@@ -125,7 +128,8 @@ final class PublisherSessions {
         // A duplicate's confirm also vouches for its original, which may be persistent even if the duplicate is not.
         boolean needsFsync = state.isDurable() && (publish.message().isPersistent() || deduplicator.wasDroppedForKey());
         if (awaitedEvent == null) {
-            output.sendResult(key, number, number, false);
+            channel.lastRefusedNumber = key.isOrdered() ? number : 0;
+            output.sendResult(key, number, number, deduplicator.refusal());
         } else if (needsFsync && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
             awaitingFsync.add(awaitedEvent, channel, number, previousNumber);
         } else {
@@ -145,11 +149,11 @@ final class PublisherSessions {
         boolean isKnown = canConfirmAcks(settle.ids());
         output.settle(settle.ids(), channel.key.ackOutcome());
         if (!isKnown && rules.isEnabled(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
-            output.sendResult(channel.key, settle.number(), settle.number(), false);
+            output.sendResult(channel.key, settle.number(), settle.number(), PublishOutcome.UNKNOWN);
         } else if (rules.isEnabled(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {
             awaitingFsync.add(state.end(), channel, settle.number(), previousNumber);
         } else {
-            output.sendResult(channel.key, settle.number(), settle.number(), true);
+            output.sendResult(channel.key, settle.number(), settle.number(), PublishOutcome.CONFIRMED);
         }
     }
 

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
@@ -281,9 +282,7 @@ public final class CompactedQueue extends QueueStore {
     @Nullable
     MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         boolean isWill = publishId != null && publishId.isDeadLetter();
-        if (!isWill
-                && ConnectionEpochs.isEpoch(message.exchange())
-                && !ConnectionEpochs.isActive(replica.context().store.cluster(), message.exchange())) {
+        if (!isWill && isFromEndedEpoch(message)) {
             return null;
         }
         boolean fits = checkCapacity(message.routingKey(), message.body().length);
@@ -297,6 +296,16 @@ public final class CompactedQueue extends QueueStore {
             remove(message.routingKey(), id, MessageOutcome.MAXLEN);
         }
         return id;
+    }
+
+    private boolean isFromEndedEpoch(Message message) {
+        return ConnectionEpochs.isEpoch(message.exchange())
+                && !ConnectionEpochs.isActive(replica.context().store.cluster(), message.exchange());
+    }
+
+    @Override
+    PublishOutcome explainRefusal(Message message) {
+        return isFromEndedEpoch(message) ? PublishOutcome.UNKNOWN : PublishOutcome.FULL;
     }
 
     /** Called for each message that enters the log. One from a backup yields to what a client has published meanwhile. */

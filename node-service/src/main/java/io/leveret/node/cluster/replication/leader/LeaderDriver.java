@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import io.leveret.node.broker.queue.core.ServingState;
 import io.leveret.node.broker.queue.core.ServingState.Operation;
@@ -122,6 +123,11 @@ public final class LeaderDriver {
             return null;
         }
         return store.publish(message, publishId, floor, isResent);
+    }
+
+    /** Returns why {@link #accept} has just refused this message. */
+    public PublishOutcome explainRefusal(Message message) {
+        return serving.allows(Operation.ACCEPT) ? store.explainRefusal(message) : PublishOutcome.OVERLOADED;
     }
 
     /** See {@link QueueCopyHandler#handle}. */

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.broker.queue.core.Inheritance;
@@ -401,6 +402,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
+    public PublishOutcome explainRefusal(Message message) {
+        return driver.explainRefusal(message);
+    }
+
+    @Override
     public boolean deduplicate(Message message) {
         boolean isDuplicate = queue.findOriginal(message) != null;
         if (isDuplicate) {
@@ -444,8 +450,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        replica.sendToOrigin(new OriginMessage.PublishResult(channel, from, to, isConfirmed));
+    public void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome) {
+        replica.sendToOrigin(new OriginMessage.PublishResult(channel, from, to, outcome));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication.leader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.QueueLeader;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,11 @@ public class QueueStore {
     @Nullable
     MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         return queue.publish(message, publishId, floor, isResent);
+    }
+
+    /** Returns why {@link #publish} has just refused this message. */
+    PublishOutcome explainRefusal(Message message) {
+        return PublishOutcome.FULL;
     }
 
     /** Keeps the messages up to an id for a backup. Returns false if the store may already have removed some. */

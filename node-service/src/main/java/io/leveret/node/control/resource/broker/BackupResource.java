@@ -13,6 +13,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
+import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.PublishSource;
 import io.leveret.node.broker.vhost.QueueDirectory;
@@ -281,11 +282,11 @@ public final class BackupResource {
         List<RoutedMessage> admitted =
                 messages.stream().map(message -> path.admit(message, queue)).toList();
         // Mark as redelivered, because the original cluster may already have delivered any of them.
-        int refused =
+        List<ConfirmAggregator.Refusal> refused =
                 Await.result(vhosts.get().newPublisher(executor.get(), false).publishAndClose(path, admitted, true));
-        if (refused > 0) {
-            throw ControlApiException.badRequest(
-                    "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
+        if (!refused.isEmpty()) {
+            throw ControlApiException.badRequest("it refused " + refused.size() + " messages: it "
+                    + refused.get(0).reason().description());
         }
         if (!queue.equals(directory.find(name))) {
             throw queueGone(); // a deleted queue confirms publishes without storing them

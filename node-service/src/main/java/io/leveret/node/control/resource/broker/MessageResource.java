@@ -131,8 +131,9 @@ public final class MessageResource {
         RoutedMessage routed = admit(vhost, path, message, false);
         refuseIfBlocked(path);
         ConfirmAggregator confirms = vhosts.get().newPublisher(executor.get(), false);
-        int refused = Await.result(confirms.publishAndClose(path, List.of(routed), false));
-        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
+        boolean isConfirmed = Await.result(confirms.publishAndClose(path, List.of(routed), false))
+                .isEmpty();
+        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, isConfirmed);
     }
 
     /** Rejects the request if publishers are blocked. Waiting would tie up an HTTP thread and the message's memory. */

@@ -22,6 +22,7 @@ import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.RequeueState;
 import io.leveret.node.broker.queue.SavedMessage;
@@ -44,6 +45,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs a leader with the production forwarder, beyond all its windows. Routing keys name the target queues. */
 class PendingDeadLettersTest {
@@ -226,8 +229,8 @@ class PendingDeadLettersTest {
             }
             queues.forEach(queue -> queue.hasLeader = true);
             elapse();
-            queues.forEach(queue ->
-                    assertThat(bodies(queue)).isEqualTo(expected.get(queue.name().value())));
+            queues.forEach(queue -> assertThat(bodies(queue))
+                    .isEqualTo(expected.get(queue.name().value())));
             assertThat(pending()).isZero();
         }
     }
@@ -235,7 +238,8 @@ class PendingDeadLettersTest {
     @Test
     void targetsThatLackTheSameMessagesShareTheReads() {
         List<String> keys = numbers(20);
-        List<StoredQueue> queues = keys.stream().map(key -> declare(key, Map.of())).toList();
+        List<StoredQueue> queues =
+                keys.stream().map(key -> declare(key, Map.of())).toList();
         queues.forEach(queue -> queue.hasLeader = false);
         expire(numbers(1_000), "0", keys.toArray(String[]::new));
         queues.forEach(queue -> queue.hasLeader = true);
@@ -314,13 +318,28 @@ class PendingDeadLettersTest {
         assertThat(pending()).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CONFIRMED", "OUT_OF_ORDER"})
+    void atMostOnceDiscardsOnlyIfTheTargetIsFull(PublishOutcome refusal) {
+        StoredQueue target = declare("target", FULL);
+        target.isRefusing = true;
+        target.refusal = refusal;
+        expire(numbers(5), "target");
+        assertThat(pending()).isEqualTo(refusal == PublishOutcome.FULL ? 0 : 5);
+    }
+
     @Test
-    void atMostOnceDiscardsOnlyIfTheTargetCanBeFull() {
-        declare("full", FULL).isRefusing = true;
-        declare("degraded", Map.of()).isRefusing = true;
-        expire(numbers(3), "full");
-        expire(numbers(5), "degraded");
-        assertThat(pending()).isEqualTo(5);
+    void changeOfTheStrategyReopensTheChannelsAndLosesNothing() {
+        StoredQueue target = declare("target", Map.of());
+        expire(List.of("0"), "target");
+        assertThat(target.lastPublisher.isOrdered()).isFalse();
+        configure(AT_LEAST_ONCE);
+        expire(List.of("1"), "target");
+        assertThat(target.lastPublisher.isOrdered()).isTrue();
+        assertThat(target.closedPublishers).isOne();
+        assertThat(bodies(target)).isEqualTo(numbers(2));
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublishOutcome;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -166,6 +168,53 @@ class DeadLettersTest {
     }
 
     @Test
+    void theCodesOfOutcomesAreFixed() {
+        Map<PublishOutcome, Integer> codes = Map.of(
+                PublishOutcome.UNKNOWN, 0,
+                PublishOutcome.CONFIRMED, 1,
+                PublishOutcome.FULL, 2,
+                PublishOutcome.TOO_FEW_REPLICAS, 3,
+                PublishOutcome.OVERLOADED, 4,
+                PublishOutcome.UNAVAILABLE, 5,
+                PublishOutcome.OUT_OF_ORDER, 6);
+        codes.forEach((outcome, code) -> {
+            ByteBuffer frame = OriginMessageCodec.encodeHead(new OriginMessage.PublishResult(FIRST, 1, 2, outcome));
+            assertThat(frame).isEqualTo(ByteBuffer.wrap(new byte[] {4, 9, 1, 50, 1, 2, code.byteValue()}));
+        });
+        assertThat(OriginMessageCodec.decode(ByteBuffer.wrap(new byte[] {4, 9, 1, 50, 1, 2, (byte) 200})))
+                .isEqualTo(new OriginMessage.PublishResult(FIRST, 1, 2, PublishOutcome.UNKNOWN));
+    }
+
+    @Test
+    void aNewLeaderGetsNoDeadLetterThatWasSentBehindARefusedOne() {
+        List<String> log = new ArrayList<>();
+        OriginCore origin = new OriginCore(FIRST, new DeadLetterSource(SOURCE, 4), new OriginOutput() {
+            @Override
+            public void send(int leader, OriginMessage.ToLeader message) {
+                if (message instanceof OriginMessage.Publish publish && leader != 2) {
+                    log.add("sent " + publish.number() + " to " + leader);
+                }
+            }
+
+            @Override
+            public void onResult(long number, PublishOutcome outcome) {
+                log.add(number + " " + outcome);
+            }
+
+            @Override
+            public void onFinished() {}
+        });
+        origin.updateLeader(2, 5, 1);
+        origin.publish(1, deadLetter(4, 1), false, false, 0);
+        origin.publish(2, deadLetter(4, 2), false, false, 0);
+        origin.onMessage(new OriginMessage.PublishResult(FIRST, 1, 1, PublishOutcome.FULL));
+        origin.updateLeader(3, 6, 1);
+        origin.publish(3, deadLetter(4, 1), true, false, 0);
+        origin.updateLeader(4, 7, 1);
+        assertThat(log).containsExactly("1 FULL", "2 UNAVAILABLE", "sent 3 to 3", "sent 3 to 4");
+    }
+
+    @Test
     void anOriginOfDeadLettersHasNoDeadlineAndDropsThemWhenItCloses() {
         List<String> log = new ArrayList<>();
         OriginCore origin = new OriginCore(FIRST, new DeadLetterSource(SOURCE, 4), new OriginOutput() {
@@ -178,7 +227,7 @@ class DeadLettersTest {
             }
 
             @Override
-            public void onResult(long number, boolean isConfirmed) {
+            public void onResult(long number, PublishOutcome outcome) {
                 log.add("answered " + number);
             }
 
@@ -198,7 +247,7 @@ class DeadLettersTest {
         origin.updateLeader(3, 6, 1);
         assertThat(log.subList(3, log.size())).containsExactly("Close", "open 77 4", "Close");
         assertThat(origin.pendingCount()).isZero();
-        origin.onMessage(new OriginMessage.PublishResult(FIRST, 1, 2, true));
+        origin.onMessage(new OriginMessage.PublishResult(FIRST, 1, 2, PublishOutcome.CONFIRMED));
         assertThat(log).endsWith("finished").doesNotContain("answered 1");
     }
 }

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
@@ -221,7 +222,7 @@ class LeaderCoreTest {
             }
 
             @Override
-            public void onResult(long number, boolean isConfirmed) {}
+            public void onResult(long number, PublishOutcome outcome) {}
 
             @Override
             public void onFinished() {}

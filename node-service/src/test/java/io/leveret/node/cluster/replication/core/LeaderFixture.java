@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueFixtures;
@@ -226,8 +227,8 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     public void onMerged(MessageId id) {}
 
     @Override
-    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        log.add((isConfirmed ? "ack " : "nack ") + from + ".." + to);
+    public void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome) {
+        log.add((outcome.isConfirmed() ? "ack " : "nack ") + from + ".." + to);
     }
 
     @Override

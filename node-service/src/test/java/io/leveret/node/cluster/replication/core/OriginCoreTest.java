@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublishOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,8 @@ class OriginCoreTest {
         }
 
         @Override
-        public void onResult(long number, boolean isConfirmed) {
-            log.add((isConfirmed ? "ack " : "nack ") + number);
+        public void onResult(long number, PublishOutcome outcome) {
+            log.add((outcome.isConfirmed() ? "ack " : "nack ") + number);
         }
 
         @Override
@@ -36,7 +37,8 @@ class OriginCoreTest {
     });
 
     private void answer(long from, long to, boolean isConfirmed) {
-        origin.onMessage(new OriginMessage.PublishResult(CHANNEL, from, to, isConfirmed));
+        origin.onMessage(new OriginMessage.PublishResult(
+                CHANNEL, from, to, isConfirmed ? PublishOutcome.CONFIRMED : PublishOutcome.UNKNOWN));
     }
 
     private List<String> taken() {

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.core.AuxiliaryState;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
@@ -91,7 +92,9 @@ class ReplicaMessageCodecTest {
                 new OriginMessage.Settle(channel, 4, 5, 6, IdRangeSet.range(3, 2, 9)),
                 new OriginMessage.Settle(channel, 4, 5, 6, new IdRangeSet()),
                 new OriginMessage.Close(channel, 4, 5, 7),
-                new OriginMessage.PublishResult(channel, 1, 6, true),
+                new OriginMessage.PublishResult(channel, 1, 6, PublishOutcome.CONFIRMED),
+                new OriginMessage.PublishResult(channel, 1, 6, PublishOutcome.UNKNOWN),
+                new OriginMessage.PublishResult(channel, 1, 6, PublishOutcome.OUT_OF_ORDER),
                 new OriginMessage.NotLeader(channel, 4, 5),
                 new OriginMessage.Open(channel, 4, 5, 8, 9),
                 new OriginMessage.Publish(

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
+import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -139,8 +140,8 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
     }
 
     @Override
-    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        nacks += isConfirmed ? 0 : 1;
+    public void sendResult(ChannelKey channel, long from, long to, PublishOutcome outcome) {
+        nacks += outcome.isConfirmed() ? 0 : 1;
     }
 
     @Override
