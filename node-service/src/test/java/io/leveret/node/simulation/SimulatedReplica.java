@@ -167,6 +167,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         }
         served.configure(mode());
         served.start(duplicates == null ? QueueFixtures.NO_DUPLICATE_HANDLING : duplicates.settings);
+        queue.setUsingRequeueBlocks(next.epoch() % 2 == 0);
         queue.setReplicatingDeadLetters(node.cluster.deadLetters != null && node.cluster.deadLetters.isReplicated);
         isAwaitingClaims = queue.beginClaimWait();
         if (isAwaitingClaims) {

@@ -107,7 +107,9 @@ public enum Feature {
     /** An older node cannot apply {@code ClusterCommand.Release}, and ends a holder's status when its node restarts. */
     HOLDER_RELEASE(Level.V1_4_0, "Let a restarted replica lead unless its leader has committed without it"),
     /** An older node closes the inter-node link if a nack has a reason. */
-    REFUSAL_REASONS(Level.V1_4_0, "Tell a publisher's node why a queue has refused a message");
+    REFUSAL_REASONS(Level.V1_4_0, "Tell a publisher's node why a queue has refused a message"),
+    /** An older node cannot decode them in a cut or a checkpoint. */
+    REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps");
 
     /** The releases that introduced features, in order. A cluster has the highest level among its stored flags. */
     public enum Level {

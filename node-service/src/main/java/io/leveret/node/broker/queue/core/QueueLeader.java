@@ -128,6 +128,11 @@ public final class QueueLeader {
         components.deliveryCounter.setAlwaysReplicated(isEnabled);
     }
 
+    /** Sets whether cuts and checkpoints encode the requeue states as blocks, which older releases cannot decode. */
+    public void setUsingRequeueBlocks(boolean isEnabled) {
+        state.auxiliary().usesBlocks = isEnabled;
+    }
+
     /** Sets whether publishes carry an {@link AcceptTime}, which replicas of older releases cannot decode. */
     public void setRecordingAge(boolean isEnabled) {
         acceptTimes.setEnabled(isEnabled);

@@ -28,6 +28,7 @@ public record QueuePolicy(
         DuplicateSettings duplicates,
         boolean recordsAge,
         boolean replicatesDeadLetters,
+        boolean usesRequeueBlocks,
         boolean isPaused) {
     public static QueueMode modeOf(VhostReplicationState.Role role) {
         return switch (role) {
@@ -62,6 +63,7 @@ public record QueuePolicy(
                                 : null),
                 image.isEnabled(Feature.MESSAGE_AGE),
                 image.isEnabled(Feature.PENDING_DEAD_LETTERS),
+                image.isEnabled(Feature.REQUEUE_BLOCKS),
                 image.pause(definition.name()) != null);
     }
 

@@ -224,6 +224,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         driver.configure(policy.mode());
         serving.set(Reason.PAUSED, policy.isPaused());
         queue.setRecordingAge(policy.recordsAge());
+        queue.setUsingRequeueBlocks(policy.usesRequeueBlocks());
         if (policy.mode() == QueueMode.PASSIVE) {
             queue.ledger().markAsCopy();
         }
