@@ -3,6 +3,7 @@ package io.leveret.node.conservation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.conservation.ConsumingClient.Behavior;
 import io.leveret.node.conservation.QueueSpec.Kind;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -109,6 +111,21 @@ class DeadLetterFailoverTest {
             assertThat(history.publications)
                     .allMatch(message -> message.deliveriesFrom(target).count() == 1);
         }
+    }
+
+    @Test
+    void deletionWaitsForDeadLettersWhoseCommitIsStalled() {
+        QueueSpec source = start(Cause.EXPIRY);
+        Node leader = cluster.leader(source);
+        Node mirror = cluster.successor(source.qualifiedName());
+        operator.interruptLink(leader, mirror, 4_000);
+        operator.interruptLink(leader, cluster.thirdNode(leader, mirror), 4_000);
+        Publication.Options options = new Publication.Options(true, QueueSpec.UNLIMITED, 0, Integer.BYTES, null);
+        new PublishingClient(history, leader, leader.loops.get(0)).publish(source, List.of(options), 0);
+        cluster.scheduler.advance(100);
+
+        QueueHandle handle = leader.vhost.findQueue(source.name(), Cluster.NO_OWNER);
+        assertThat(cluster.scheduler.await(handle.drainDeadLetters())).isZero();
     }
 
     /** Starts the cluster, and returns the source queue. */

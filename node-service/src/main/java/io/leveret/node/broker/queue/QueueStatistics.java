@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param consumersKeepUp whether consumers are keeping up: no message is ready, or a consumer could take one now
  * @param oldestMessageMillis the wall-clock time at which the queue accepted its oldest message; null if it is empty,
  *     or the time is unknown
+ * @param uncommittedDeadLetters the pending dead letters that are not sent until the queue's replicas have them on disk
  * @param observation null if another node leads the queue
  */
 public record QueueStatistics(
@@ -38,6 +39,7 @@ public record QueueStatistics(
         List<ConsumerStatistics> consumers,
         @Nullable Long oldestMessageMillis,
         Retries retries,
+        long uncommittedDeadLetters,
         @Nullable Observation observation) {
 
     /** Returns the number of messages in any state. */

@@ -17,6 +17,8 @@ final class DeadLetterDrain {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** How long a deletion waits for a target that is down or full, or for a silent leader. */
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** How long it waits for the queue's own commit, which may take the removal of a dead mirror. */
+    private static final long COMMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final QueueHandle queue;
     private final SerialExecutor timers;
@@ -26,6 +28,10 @@ final class DeadLetterDrain {
     private long lowestCount = Long.MAX_VALUE;
     private long lastCount;
     private long lastProgressNanos;
+    private long startNanos;
+
+    /** The number of uncommitted dead letters, as long as it has not fallen; -1 afterwards. */
+    private long uncommittedCount;
 
     DeadLetterDrain(QueueHandle queue, SerialExecutor timers, NodeClock clock) {
         this.queue = queue;
@@ -35,7 +41,8 @@ final class DeadLetterDrain {
 
     /** Implements {@link QueueHandle#drainDeadLetters}. */
     CompletionStage<Long> start() {
-        lastProgressNanos = clock.nanoTime();
+        startNanos = clock.nanoTime();
+        lastProgressNanos = startNanos;
         poll();
         return remaining;
     }
@@ -51,6 +58,11 @@ final class DeadLetterDrain {
             lastCount = statistics.pendingDeadLetters();
             if (lastCount < lowestCount) {
                 lowestCount = lastCount;
+                lastProgressNanos = now;
+            }
+            long uncommitted = statistics.uncommittedDeadLetters();
+            uncommittedCount = uncommittedCount >= 0 && uncommitted >= Math.max(1, uncommittedCount) ? uncommitted : -1;
+            if (uncommittedCount > 0 && now - startNanos < COMMIT_TIMEOUT_NANOS) {
                 lastProgressNanos = now;
             }
         }

@@ -188,7 +188,7 @@ sealed interface LeaderQuery<T> {
         private static final int LONG_FIELD_COUNT = 19;
 
         /** The fields after the consumers, which older releases ignore and do not send. */
-        private static final int TRAILING_FIELD_COUNT = 5;
+        private static final int TRAILING_FIELD_COUNT = 6;
 
         private static final long NO_TIMESTAMP = Long.MIN_VALUE;
 
@@ -240,6 +240,7 @@ sealed interface LeaderQuery<T> {
             out.putLong(encodeTime(response.oldestMessageMillis()));
             out.putLong(retries.count()).putLong(retries.bytes());
             out.putLong(encodeTime(retries.nextDueMillis())).putLong(encodeTime(retries.lastDueMillis()));
+            out.putLong(response.uncommittedDeadLetters());
             return out.flip();
         }
 
@@ -293,6 +294,7 @@ sealed interface LeaderQuery<T> {
                     consumers,
                     in.hasRemaining() ? decodeTime(in.getLong()) : null,
                     in.hasRemaining() ? readRetries(in) : Retries.NONE,
+                    in.hasRemaining() ? in.getLong() : 0,
                     null);
         }
     }

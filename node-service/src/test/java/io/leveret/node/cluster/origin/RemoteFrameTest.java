@@ -121,13 +121,14 @@ class RemoteFrameTest {
                 List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)),
                 19L,
                 new QueueStatistics.Retries(20, 21, 22L, 23L),
+                24,
                 null);
         assertThat(new LeaderQuery.Statistics().decodeResponse(new LeaderQuery.Statistics().encodeResponse(statistics)))
                 .isEqualTo(statistics);
 
         ByteBuffer encoded = new LeaderQuery.Statistics().encodeResponse(statistics);
         QueueStatistics ofOlderRelease =
-                new LeaderQuery.Statistics().decodeResponse(encoded.limit(encoded.limit() - 5 * Long.BYTES));
+                new LeaderQuery.Statistics().decodeResponse(encoded.limit(encoded.limit() - 6 * Long.BYTES));
         assertThat(ofOlderRelease.oldestMessageMillis()).isNull();
         assertThat(ofOlderRelease.retries()).isEqualTo(QueueStatistics.Retries.NONE);
     }

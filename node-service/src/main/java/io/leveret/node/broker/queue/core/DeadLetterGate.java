@@ -32,7 +32,7 @@ final class DeadLetterGate {
         return ids.size();
     }
 
-    /** Called when the events of all added ids are in the log. Returns whether {@link #onDurable} must follow. */
+    /** Called when the events of all added ids are in the log. Returns whether new ids await a commit. */
     boolean onLogged() {
         loggedCount = ids.size() - batchedCount;
         return loggedCount > 0;

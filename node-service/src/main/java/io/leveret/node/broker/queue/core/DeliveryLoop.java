@@ -122,7 +122,7 @@ final class DeliveryLoop {
                 return false;
             }
             long countBefore = readySet.count();
-            remover.expireForRoom(credit == 0 ? 0 : Long.MAX_VALUE);
+            remover.expireForCapacity(credit == 0 ? 0 : Long.MAX_VALUE);
             mayExpireMore = readySet.count() < countBefore;
             if (mayExpireMore) {
                 scheduleTurn();
@@ -250,7 +250,14 @@ final class DeliveryLoop {
         readAhead.endTurn(!isTurnRequested);
         flow.update();
         isInTurn = false;
-        if (isTurnRequested && !isTurnScheduled) {
+        if (isTurnRequested) {
+            scheduleLaterTurn();
+        }
+    }
+
+    /** Schedules a turn that continues the leader's own work, after the executor's other tasks. */
+    void scheduleLaterTurn() {
+        if (!isTurnScheduled) {
             isTurnScheduled = true;
             executor.execute(turnTask);
         }

@@ -10,6 +10,7 @@ import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes messages that expire or exceed the length limit, dead-lettering them first if the queue has a
@@ -17,13 +18,12 @@ import java.util.List;
  * leader; mirrors receive the Settled event.
  *
  * <p>A newly published message does not expire before the leader has tried to deliver it, so a message with a TTL of 0
- * can still be delivered. The {@link RemovalWindow} limits each call. Methods with a {@code credit} treat that many ready messages as already delivered.
+ * can still be delivered. Methods with a {@code credit} treat that many ready messages as already delivered. The
+ * {@link RemovalWindow} limits each call.
  */
 final class MessageRemover {
     /** How long a new message with a positive TTL may wait for its first delivery attempt after its deadline. */
     private static final long GRACE_MILLIS = 1_000;
-
-    private static final long NOT_DROPPING = -1;
 
     private final NodeClock clock;
     private final BatchLimits limits;
@@ -40,10 +40,22 @@ final class MessageRemover {
     /** The newest message with a TTL of 0. Those up to it wait for their delivery attempt without a time limit. */
     private MessageId lastImmediate = MessageId.ZERO;
 
-    /** The credit with which an unfinished {@link #dropHead} began, or {@link #NOT_DROPPING}. */
-    private long droppingCredit = NOT_DROPPING;
-
+    private @Nullable Drop unfinishedDrop;
     private QueueSettings settings;
+
+    /**
+     * The removal of the messages that exceeded the limits at one moment. It may take many turns, and its result must not
+     * depend on how many, so it ignores the credit and the publishes that arrive meanwhile.
+     */
+    private static final class Drop {
+        final long credit;
+        long laterCount;
+        long laterBytes;
+
+        Drop(long credit) {
+            this.credit = credit;
+        }
+    }
 
     MessageRemover(
             LeaderDependencies deps,
@@ -94,8 +106,12 @@ final class MessageRemover {
         return deadline < millis ? LiveMessage.NEVER : deadline; // the sum overflows for a very large TTL
     }
 
-    void onPublished(MessageId id, long deadline) {
+    void onPublished(MessageId id, int bodyBytes, long deadline) {
         window.onPublished();
+        if (unfinishedDrop != null) {
+            unfinishedDrop.laterCount++;
+            unfinishedDrop.laterBytes += bodyBytes;
+        }
         if (deadline != LiveMessage.NEVER && deadline <= clock.currentTimeMillis()) {
             lastImmediate = id;
         }
@@ -130,8 +146,8 @@ final class MessageRemover {
         return expire(credit, allowance());
     }
 
-    /** Ignores the window, because a publish that needs the room would otherwise be refused. */
-    void expireForRoom(long credit) {
+    /** Ignores the window, because a publish that needs the capacity would otherwise be refused. */
+    void expireForCapacity(long credit) {
         expire(credit, limits.removalsPerTurn());
     }
 
@@ -157,11 +173,15 @@ final class MessageRemover {
 
     /**
      * Returns how many messages may be removed now. A turn follows when that is no longer 0. A delay queue delivers
-     * nothing, so its due messages can stay where they are until the forwarder is ready for them.
+     * nothing, so its due messages stay where they are until the forwarder is ready for them. They leave in large
+     * batches, because each batch takes a scan of the queue.
      */
     int allowance() {
-        long room = settings.isDelayQueue() ? window.size() - deadLetters.newCount() : Long.MAX_VALUE;
-        return (int) Math.max(0, Math.min(window.allowance(), room));
+        if (!settings.isDelayQueue()) {
+            return window.allowance();
+        }
+        long capacity = window.size() - deadLetters.newCount();
+        return 2 * capacity < window.size() ? 0 : (int) Math.min(window.allowance(), capacity);
     }
 
     /** Whether the head message has expired, and only waits for its removal. It must not be delivered. */
@@ -192,7 +212,7 @@ final class MessageRemover {
         return isWithinLimits(1, message.body().length, credit) || (credit > readySet.count() && !isTooLong(credit));
     }
 
-    private boolean isWithinLimits(int extraCount, long extraBytes, long credit) {
+    private boolean isWithinLimits(long extraCount, long extraBytes, long credit) {
         long count = readySet.queuedCount() + extraCount - Math.min(credit, readySet.count());
         long bytes = readySet.queuedBytes() + extraBytes;
         return settings.allows(count, bytes)
@@ -207,38 +227,48 @@ final class MessageRemover {
 
     /** Drops head messages while the queue is too long. Returns true if it stopped at the allowance. */
     boolean dropHead(long credit) {
-        boolean isUnfinished = settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && isTooLong(credit)
-                && (credit > 0 && readySet.queuedCount() == readySet.count() ? dropBehind(credit) : dropFirst(credit));
-        droppingCredit = isUnfinished ? credit : NOT_DROPPING;
-        return isUnfinished;
+        unfinishedDrop = isTooLong(credit) ? new Drop(credit) : null;
+        return resumeDropping();
     }
 
     /** Whether a {@link #dropHead} is unfinished. Nothing must be delivered, because the head may be due to be dropped. */
     boolean isDropping() {
-        return droppingCredit != NOT_DROPPING;
+        return unfinishedDrop != null;
     }
 
-    /** Continues an unfinished {@link #dropHead}. Credit that consumers have gained since then saves no message. */
+    /** Continues an unfinished {@link #dropHead}. Returns true if it stopped at the allowance again. */
     boolean resumeDropping() {
-        return isDropping() && dropHead(droppingCredit);
+        Drop drop = unfinishedDrop;
+        if (drop != null && settings.overflow() == QueueSettings.Overflow.DROP_HEAD) {
+            boolean keepsHead = drop.credit > 0 && readySet.queuedCount() == readySet.count();
+            if (keepsHead ? dropBehind(drop) : dropFirst(drop)) {
+                return true;
+            }
+        }
+        unfinishedDrop = null;
+        return false;
+    }
+
+    private boolean hasExcess(Drop drop) {
+        return !isWithinLimits(-drop.laterCount, -drop.laterBytes, drop.credit);
     }
 
     /** Drops the oldest messages behind those for which consumers have credit. */
-    private boolean dropBehind(long credit) {
+    private boolean dropBehind(Drop drop) {
         int allowance = allowance();
-        ReadySet.Slice slice = readySet.slice(credit, allowance);
+        ReadySet.Slice slice = readySet.slice(drop.credit, allowance);
         for (MessageId id : slice.ids()) {
-            if (settings.allows(readySet.count() - credit, readySet.bytes() - slice.skippedBytes())) {
+            long count = readySet.count() - drop.credit - drop.laterCount;
+            if (settings.allows(count, readySet.bytes() - slice.skippedBytes() - drop.laterBytes)) {
                 return false;
             }
             remove(id, QueueEvent.Reason.OVERFLOW);
         }
-        return slice.ids().size() == allowance && isTooLong(credit);
+        return slice.ids().size() == allowance && hasExcess(drop);
     }
 
-    private boolean dropFirst(long credit) {
-        for (int remaining = allowance(); isTooLong(credit) && readySet.queuedCount() > 0; remaining--) {
+    private boolean dropFirst(Drop drop) {
+        for (int remaining = allowance(); hasExcess(drop) && readySet.queuedCount() > 0; remaining--) {
             if (remaining == 0) {
                 return true;
             }

@@ -184,7 +184,11 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     /** Returns the number of dead letters that have had no attempt. */
     long newCount() {
-        return (gate == null ? 0 : gate.size()) + (forwarder == null ? 0 : forwarder.newCount());
+        return uncommittedCount() + (forwarder == null ? 0 : forwarder.newCount());
+    }
+
+    long uncommittedCount() {
+        return gate == null ? 0 : gate.size();
     }
 
     boolean hasInFlight() {
@@ -274,13 +278,16 @@ final class PendingDeadLetters implements DeadLetterStore {
     }
 
     /**
-     * Called when the log is on disk up to {@code commitPoint}. Forwards the dead letters that waited for that, and
-     * tells the target queues which ones have permanently left, so that they can discard their deduplication ids.
+     * Called when the log is on disk on all in-sync replicas up to {@code durable}. Returns whether that has released
+     * dead letters, which the next turn sends.
      */
-    void onCommitted(MessageId commitPoint, MessageId logEnd) {
-        if (gate != null && gate.onDurable(commitPoint, logEnd, forwarder()::add)) {
-            wakeUp();
-        }
+    boolean onDurable(MessageId durable, MessageId logEnd) {
+        reportSettled(durable, logEnd);
+        return gate != null && gate.onDurable(durable, logEnd, forwarder()::add);
+    }
+
+    /** Tells the targets which dead letters have permanently left, so that they can discard their deduplication ids. */
+    private void reportSettled(MessageId commitPoint, MessageId logEnd) {
         UncommittedSettle first = uncommittedSettles.peek();
         if (first == null || first.event().compareTo(commitPoint) > 0) {
             return;

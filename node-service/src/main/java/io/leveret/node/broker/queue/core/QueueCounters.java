@@ -19,7 +19,7 @@ final class QueueCounters {
             QueueState state,
             long lastUsedMillis,
             ConsumerRegistry consumers,
-            QueueStatistics.Retries retries,
+            QueueStatistics.Retries retries, long uncommittedDeadLetters,
             QueueStatistics.Observation observation) {
         LiveMessages live = state.live();
         LiveMessage oldest = live.first();
@@ -46,6 +46,7 @@ final class QueueCounters {
                 consumers.statistics(),
                 oldest == null ? null : state.acceptedAtMillis(oldest.id()),
                 retries,
+                uncommittedDeadLetters,
                 observation);
     }
 

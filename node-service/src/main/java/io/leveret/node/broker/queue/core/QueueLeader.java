@@ -237,7 +237,7 @@ public final class QueueLeader {
                 acceptTimes.sample(message)));
         components.counters.published++;
         ledger().onReceived();
-        remover.onPublished(id, deadline);
+        remover.onPublished(id, message.body().length, deadline);
         loop.onPublished(id);
         return id;
     }
@@ -362,11 +362,13 @@ public final class QueueLeader {
     /** Called with the last events that all in-sync replicas have received and have on disk. */
     public void onCommitted(MessageId committed, MessageId durable, MessageId logEnd) {
         executor.assertInExecutor();
-        deadLetters.onCommitted(durable, logEnd);
+        boolean mayForward = deadLetters.onDurable(durable, logEnd);
         components.settlements.onCommitted(durable, logEnd);
         boolean mayRemove = components.removalWindow.onCommitted(committed, logEnd);
-        if (gate.onCommitted(committed, durable) || mayRemove) {
+        if (gate.onCommitted(committed, durable)) {
             scheduleTurn();
+        } else if (mayForward || mayRemove) {
+            loop.scheduleLaterTurn();
         }
     }
 
@@ -476,7 +478,7 @@ public final class QueueLeader {
         executor.assertInExecutor();
         QueueCounts counts = flushAndCount();
         return components.counters.toStatistics(
-                counts, state, loop.lastTurnMillis(), consumers, components.retries.statistics(), observation());
+                counts, state, loop.lastTurnMillis(), consumers, components.retries.statistics(), deadLetters.uncommittedCount(), observation());
     }
 
     private QueueStatistics.Observation observation() {

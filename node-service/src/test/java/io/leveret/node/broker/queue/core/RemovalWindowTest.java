@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.LeaderFixture.Client;
@@ -58,6 +59,27 @@ class RemovalWindowTest {
         resumeCommits();
         assertThat(getter.got).containsExactly("1:9998");
         assertThat(consumer.got).containsExactly("1:0", "2:9999");
+    }
+
+    @Test
+    void slowDropSparesLaterPublishesForWhichAConsumerHasCredit() {
+        publishAndHoldCommits(BACKLOG);
+        queue.configure(Map.of("x-max-length", 10));
+        Client consumer = queue.consume(0);
+        IntStream.range(0, 100).forEach(i -> queue.publish("new" + i));
+        resumeCommits();
+        assertThat(consumer.got).hasSize(110).startsWith("1:9990");
+    }
+
+    @Test
+    void commitResumesTheDropAfterTheExecutorsOtherTasks() {
+        publishAndHoldCommits(BACKLOG);
+        queue.configure(Map.of("x-max-length", 10));
+        MessageId end = new MessageId(queue.epoch, queue.index);
+        queue.loop.inside(() -> queue.leader.onCommitted(end, end, end));
+        assertThat(queue.state.live().count()).isEqualTo(BACKLOG - WINDOW);
+        queue.loop.runAll();
+        assertThat(queue.state.live().count()).isEqualTo(BACKLOG - 2 * WINDOW);
     }
 
     @Test
