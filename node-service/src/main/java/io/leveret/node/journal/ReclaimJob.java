@@ -47,8 +47,6 @@ final class ReclaimJob {
             @Nullable CheckpointWriter checkpoint,
             long checkpointEnd) {}
 
-    private record MovedRecords(long stream, long[] from, long[] to) {}
-
     /** The operations of the background thread that the job depends on. */
     interface Context {
         long endOfLog();
@@ -91,7 +89,6 @@ final class ReclaimJob {
     /** The live positions of the stream whose records are being copied, ascending. */
     private long[] livePositions = {};
 
-    private long[] newPositions = {};
     private int copiedCount;
 
     private ReclaimJob(
@@ -249,7 +246,6 @@ final class ReclaimJob {
         livePositions = response.livePositions.get();
         Arrays.sort(livePositions);
         currentResponse = response;
-        newPositions = new long[livePositions.length];
         copiedCount = 0;
     }
 
@@ -262,12 +258,15 @@ final class ReclaimJob {
                         + ", which is not in the requested range");
             }
             ByteBuffer payload = window.readRecord(source, position);
-            if (payload == null || window.stream() != response.stream) {
-                newPositions[copiedCount] = Journal.NO_POSITION;
-            } else {
+            long newPosition = Journal.NO_POSITION;
+            if (payload != null && window.stream() == response.stream) {
                 bytes += window.size();
-                newPositions[copiedCount] = segments.copy(response.stream, window.type(), window.metaBytes(), payload);
+                newPosition = segments.copy(response.stream, window.type(), window.metaBytes(), payload);
             }
+            if (copiedCount % MAX_MOVES_PER_BATCH == 0) {
+                moves.add(new MovedRecords(response.stream));
+            }
+            moves.get(moves.size() - 1).add(position, newPosition);
             copiedCount++;
         }
         copiedBytes += bytes;
@@ -290,16 +289,8 @@ final class ReclaimJob {
             checkpointEnds.put(response.stream, response.checkpointEnd);
         }
         maxCheckpointEnd = Math.max(maxCheckpointEnd, response.checkpointEnd);
-        for (int from = 0; from < newPositions.length; from += MAX_MOVES_PER_BATCH) {
-            int to = Math.min(newPositions.length, from + MAX_MOVES_PER_BATCH);
-            moves.add(new MovedRecords(
-                    response.stream,
-                    Arrays.copyOfRange(livePositions, from, to),
-                    Arrays.copyOfRange(newPositions, from, to)));
-        }
         currentResponse = null;
         livePositions = new long[0];
-        newPositions = new long[0];
     }
 
     // ---- phase SYNCING: make the copies durable
@@ -350,7 +341,7 @@ final class ReclaimJob {
             if (hasCheckpointAfterDrop(next.stream)) {
                 outstanding.add(next.stream);
                 AtomicBoolean isDone = new AtomicBoolean();
-                handler.onRecordsMoved(next.stream, next.from, next.to, () -> {
+                next.sendTo(handler, () -> {
                     if (isDone.compareAndSet(false, true)) {
                         ackedStreams.add(next.stream);
                         context.wakeUp();

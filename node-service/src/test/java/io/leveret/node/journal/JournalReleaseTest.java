@@ -3,8 +3,17 @@ package io.leveret.node.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.broker.queue.core.LiveHeap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -275,5 +284,40 @@ class JournalReleaseTest {
         world.sync();
         assertThat(world.journal.isCongested()).isFalse();
         assertThat(relieved[0]).isOne();
+    }
+
+    @Test
+    void theNewPositionsOfAFileOfSmallRecordsTakeAFewBytesEach(@TempDir Path directory) throws IOException {
+        SteppedJournal onDisk = new SteppedJournal(
+                new DiskStorage(directory, FileJournal.MAX_OPEN_FILES),
+                new JournalSettings(16 << 20, 1, 16 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 1000));
+        long[] positions = new long[1_000_000];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = onDisk.journal.append(1, 1, 0, ByteBuffer.allocate(16));
+            if (i % 10_000 == 0) {
+                onDisk.sync();
+            }
+        }
+        onDisk.sync();
+        List<Double> bytesPerRecord = new ArrayList<>();
+        onDisk.journal.setReclaimHandler(new ReclaimHandler() {
+            private final LiveHeap heap = new LiveHeap();
+            private long count;
+
+            @Override
+            public void onReclaimRequest(ReclaimRequest request) {
+                count = Arrays.stream(positions).filter(request::covers).count();
+                request.respond(() -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
+            }
+
+            @Override
+            public void onRecordsMoved(long stream, long[] from, long[] to, Runnable onDone) {
+                bytesPerRecord.add(heap.bytesPer(count));
+            }
+        });
+        onDisk.settleDown();
+        onDisk.journal.close();
+        // The buffers of the segment take half of that.
+        assertThat(bytesPerRecord).singleElement(InstanceOfAssertFactories.DOUBLE).isLessThan(15);
     }
 }

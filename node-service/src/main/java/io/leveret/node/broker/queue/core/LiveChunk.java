@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,11 +66,11 @@ final class LiveChunk {
             byte @Nullable [] priorities,
             long @Nullable [] deadlines,
             int @Nullable [] headerSizes) {
-        void addPositions(LongList result, long from, long until) {
+        void forEachPosition(LongConsumer visitor, long from, long until) {
             for (int slot = first; slot < count; slot++) {
                 long position = positions[slot];
                 if (position >= from && position < until && (flags[slot] & LiveMessage.REMOVED) == 0) {
-                    result.add(position);
+                    visitor.accept(position);
                 }
             }
         }

@@ -1,7 +1,9 @@
 package io.leveret.node.broker.queue.core;
 
+import java.nio.LongBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** An immutable snapshot of a queue's messages, without their contents. Thread-safe. */
 public final class LiveSnapshot {
@@ -26,16 +28,25 @@ public final class LiveSnapshot {
         }
     }
 
-    /** Returns the journal positions in [from, until), whose records the journal must keep when reclaiming a file. */
-    public long[] positionsIn(long from, long until) {
-        LongList positions = new LongList();
+    /**
+     * Returns the journal positions in [from, until), whose records the journal must keep when reclaiming a file. There
+     * may be over a million, so they are counted first.
+     */
+    public static long[] positionsIn(List<LiveSnapshot> snapshots, long from, long until) {
+        int[] count = {0};
+        snapshots.forEach(snapshot -> snapshot.forEachPosition(position -> count[0]++, from, until));
+        LongBuffer positions = LongBuffer.allocate(count[0]);
+        snapshots.forEach(snapshot -> snapshot.forEachPosition(positions::put, from, until));
+        return positions.array();
+    }
+
+    private void forEachPosition(LongConsumer visitor, long from, long until) {
         listed.stream()
                 .mapToLong(LiveMessage::position)
                 .filter(position -> position >= from && position < until)
-                .forEach(positions::add);
+                .forEach(visitor);
         for (LiveChunk.ChunkSnapshot snapshot : chunks) {
-            snapshot.addPositions(positions, from, until);
+            snapshot.forEachPosition(visitor, from, until);
         }
-        return positions.toArray();
     }
 }

@@ -13,7 +13,6 @@ import io.leveret.node.broker.queue.core.RemovedMessages;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -114,9 +113,9 @@ public final class ReplicaCheckpoint {
      * May be called from any thread.
      */
     public long[] positionsIn(long from, long until) {
-        return Stream.concat(Stream.of(live), tail.stream().flatMap(event -> Stream.ofNullable(event.removed)))
-                .flatMapToLong(entries -> Arrays.stream(entries.messages.positionsIn(from, until)))
-                .toArray();
+        Stream<Entries> removed = tail.stream().flatMap(event -> Stream.ofNullable(event.removed));
+        return LiveSnapshot.positionsIn(
+                Stream.concat(Stream.of(live), removed).map(Entries::messages).toList(), from, until);
     }
 
     /**
