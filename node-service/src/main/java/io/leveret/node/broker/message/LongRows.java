@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of rows of non-negative longs, such as id ranges or deliveries. A short list is one array. A list that may have
+ * A list of rows of longs, such as id ranges or deliveries. A short list is one array. A list that may have
  * a row for each message of a backlog is stored in {@link RowPages} instead, which take a few bytes per row and need no
  * large array. Not thread-safe, but any number of threads may read a list that no longer changes.
  */

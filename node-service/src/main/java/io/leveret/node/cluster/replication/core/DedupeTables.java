@@ -8,8 +8,6 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  * freeze, and up to {@link #MAX_RESENT_ENTRIES} resent publishes, of which the oldest are evicted first.
  */
 public final class DedupeTables {
-    /** Maximum number of resent publishes tracked (about 15 MB). Exceeding it may cause duplicates, but no loss. */
+    /** Maximum number of resent publishes tracked (about 1 MB). Exceeding it may cause duplicates, but no loss. */
     static final int MAX_RESENT_ENTRIES = 100_000;
 
     /** Recorded instead of a message id for a resent publish that a leader dropped for its deduplication key. */
     static final MessageId DROPPED_FOR_KEY = MessageId.ZERO;
 
     private final Map<ChannelKey, DedupeChannel> channels = new HashMap<>();
-    private Map<PublishId, MessageId> resent = new LinkedHashMap<>();
+    private ResentPublishes resent = new ResentPublishes();
     private IdRangeSet duplicateIds = new IdRangeSet();
     private long frozenEpoch;
     /** Caches the last lookup, because a channel's publishes arrive in batches. */
@@ -57,7 +55,7 @@ public final class DedupeTables {
     DedupeTables copy() {
         DedupeTables other = new DedupeTables();
         channels.forEach((key, channel) -> other.channels.put(key, channel.copy()));
-        other.resent.putAll(resent);
+        other.resent = resent.copy();
         other.duplicateIds = duplicateIds.copy();
         other.frozenEpoch = frozenEpoch;
         return other;
@@ -147,14 +145,14 @@ public final class DedupeTables {
     }
 
     /** The state that {@link #thaw} clears, saved so that {@link #undoThaw} can restore it. */
-    record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet duplicateIds) {}
+    record FreezeState(long epoch, ResentPublishes resent, IdRangeSet duplicateIds) {}
 
     /** Stops retaining old entries, once no replica is left to merge. Returns the state for {@link #undoThaw}. */
     FreezeState thaw() {
         FreezeState state = new FreezeState(frozenEpoch, resent, duplicateIds);
         frozenEpoch = 0;
         duplicateIds = new IdRangeSet();
-        resent = new LinkedHashMap<>();
+        resent = new ResentPublishes();
         return state;
     }
 
@@ -299,9 +297,7 @@ public final class DedupeTables {
     MessageId recordResent(PublishId publishId, MessageId id) {
         MessageId previousId = resent.put(publishId, id);
         if (resent.size() > MAX_RESENT_ENTRIES) {
-            Iterator<PublishId> oldest = resent.keySet().iterator();
-            oldest.next();
-            oldest.remove();
+            resent.removeOldest();
         }
         return previousId;
     }
@@ -335,7 +331,7 @@ public final class DedupeTables {
         if (isLost) {
             channel.forEach((number, id) -> {
                 PublishId publishId = new PublishId(key.node(), key.boot(), key.channel(), number);
-                if (!resent.containsKey(publishId)) {
+                if (resent.get(publishId) == null) {
                     recordResent(publishId, id);
                 }
             });
@@ -410,7 +406,7 @@ public final class DedupeTables {
         out.putRanges(duplicateIds);
     }
 
-    static void writeResent(RecordWriter out, Map<PublishId, MessageId> resent) {
+    static void writeResent(RecordWriter out, ResentPublishes resent) {
         out.putVarint(resent.size());
         resent.forEach((publishId, id) -> {
             writePublishId(out, publishId);
@@ -418,8 +414,8 @@ public final class DedupeTables {
         });
     }
 
-    static Map<PublishId, MessageId> readResent(RecordReader in) {
-        Map<PublishId, MessageId> resent = new LinkedHashMap<>();
+    static ResentPublishes readResent(RecordReader in) {
+        ResentPublishes resent = new ResentPublishes();
         int count = in.getCount();
         for (int i = 0; i < count; i++) {
             PublishId publishId = readPublishId(in);

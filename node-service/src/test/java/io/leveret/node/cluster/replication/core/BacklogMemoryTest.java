@@ -12,6 +12,8 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.QueueEvent;
 import io.leveret.node.broker.queue.core.QueueFixtures;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What a replica does to a whole backlog takes little more memory than the backlog. */
@@ -124,5 +126,23 @@ class BacklogMemoryTest {
         DedupeTables forCut = state.dedupeForCut();
         assertThat(heap.bytesPer(MESSAGES)).as("including the messages").isLessThan(26);
         assertThat(forCut.acceptedId(new PublishId(1, 1, 1, 1_234))).isEqualTo(new MessageId(0, 1_234));
+    }
+
+    @Test
+    void theNewestResentDeadLettersAreRememberedInAFewBytesEach() {
+        int max = DedupeTables.MAX_RESENT_ENTRIES;
+        LongFunction<PublishId> deadLetter = number -> new PublishId(PublishId.DEAD_LETTER_NODE, 7, 1, number);
+        DedupeTables dedupe = state.dedupe();
+        LiveHeap heap = new LiveHeap();
+        for (long number = 1; number <= 2 * max; number++) {
+            dedupe.recordResent(deadLetter.apply(number), nextId());
+        }
+        assertThat(heap.bytesPer(max)).isLessThan(20);
+        dedupe.undoRecordResent(deadLetter.apply(2 * max - 1), null);
+        assertThat(dedupe.resentCount()).isEqualTo(max - 1);
+        assertThat(LongStream.of(max, max + 1, 2 * max - 1, 2 * max)
+                        .mapToObj(deadLetter)
+                        .map(dedupe::resentId))
+                .containsExactly(null, new MessageId(1, max + 1), null, new MessageId(1, 2 * max));
     }
 }
