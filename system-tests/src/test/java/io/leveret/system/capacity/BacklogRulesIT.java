@@ -99,11 +99,26 @@ class BacklogRulesIT {
         applyRules(Target.HEALTHY, Target.STOPPED, Target.STOPPED);
     }
 
+    /** Takes a fraction of the time of the others. */
+    @Test
+    void retriesAndPurge() throws Exception {
+        declare(RETRYING);
+        setPolicy(RETRYING, MIRRORED);
+        awaitInSync(RETRYING);
+        publishBacklog(RETRYING, MessageProperties.MINIMAL_PERSISTENT_BASIC);
+        measure("waiting");
+        retryAndPurge();
+    }
+
     private void applyRules(Target ofExpiry, Target ofOverflow, Target ofMove) throws Exception {
         fill();
         expire(ofExpiry);
         overflow(ofOverflow);
         move(ofMove);
+        retryAndPurge();
+    }
+
+    private void retryAndPurge() throws Exception {
         retry();
         purge();
         bystander.verify();
@@ -116,20 +131,28 @@ class BacklogRulesIT {
         declare(EXPIRING);
         setMirroredPolicy(EXPIRING, deadLetterTo(OVERFLOWING));
         AMQP.BasicProperties lasting = MessageProperties.MINIMAL_PERSISTENT_BASIC;
-        AMQP.BasicProperties expiring = lasting.builder().expiration("1").build();
         try (Connection connection = cluster.nodes.connect(VICTIM)) {
             Channel channel = connection.createChannel();
             channel.confirmSelect();
             channel.basicPublish("", EXPIRING, lasting, new byte[0]);
+            channel.waitForConfirmsOrDie(60_000);
+        }
+        publishBacklog(EXPIRING, lasting.builder().expiration("1").build());
+        measure("waiting, with a TTL");
+    }
+
+    private void publishBacklog(String queue, AMQP.BasicProperties properties) throws Exception {
+        try (Connection connection = cluster.nodes.connect(VICTIM)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
             for (int i = 0; i < MESSAGES; i++) {
                 channel.basicPublish(
-                        "", EXPIRING, expiring, ByteBuffer.allocate(8).putInt(i).array());
+                        "", queue, properties, ByteBuffer.allocate(8).putInt(i).array());
                 if (i % CONFIRM_EVERY == 0 || i == MESSAGES - 1) {
                     channel.waitForConfirmsOrDie(60_000);
                 }
             }
         }
-        measure("waiting, with a TTL");
         cluster.await(
                 "the backlog itself raises no alarm",
                 () -> assertThat(cluster.api.get(1, "/nodes"))
