@@ -65,6 +65,8 @@ final class History {
         final List<Period> absences = new ArrayList<>();
         /** Since when an acking consumer with ample credit has been attached, without a pause or a leader change. */
         long creditSince = Publication.NEVER;
+        /** A move may hold a message that it does not select, and give it back later. */
+        long firstMoveAt = Publication.NEVER;
         /** Each closed consumer may have requeued messages that were still on their way to it. */
         int closedConsumers;
         /** The period in which each consumer was attached. */

@@ -309,6 +309,7 @@ final class Operator {
         }
         history.log("move from " + source + ": " + request);
         history.interruptCredit(source);
+        history.of(source).firstMoveAt = Math.min(history.of(source).firstMoveAt, history.now());
         node.moves.start(node.vhost, scheduler.await(subject), request, dice.pick(node.loops), () -> null);
         Predicate<Publication> selection =
                 publishedUntil(history.now()).and(message -> filter == null || message.isMarked());

@@ -38,6 +38,7 @@ final class Scenario {
         DISRUPT_TARGET,
         SEND_BACK,
         ISOLATE_LEADER,
+        ISOLATE_TARGET,
         FILL_TARGETS
     }
 
@@ -156,6 +157,7 @@ final class Scenario {
                 operator.startMove(pickTarget(pickTarget(queue)), queue, MoveRequest.MOVE);
             }
             case ISOLATE_LEADER -> isolateLeader(preferReplicatedSource(queue));
+            case ISOLATE_TARGET -> isolateTarget(queue);
             case FILL_TARGETS -> fillTargets(queue.targets().size() > 1 ? queue : history.queues.get(0));
             default -> throw new IllegalArgumentException(step.name());
         }
@@ -200,12 +202,25 @@ final class Scenario {
         QueueName source = isDelayed ? Operator.DELAY_QUEUE : queue.qualifiedName();
         Node leader = cluster.leader(source);
         Node successor = cluster.successor(source);
-        if (leader == null || successor == null) {
-            return;
+        if (leader != null && successor != null) {
+            isolate(leader, dice.oneIn(4) ? cluster.thirdNode(leader, successor) : successor, queue, isDelayed);
         }
+    }
+
+    /** Cuts a target off from its source, which misses the confirms of dead letters that may already have moved on. */
+    private void isolateTarget(QueueSpec source) {
+        operator.repair();
+        scheduler.advance(History.PROPAGATION_MILLIS);
+        Node leader = cluster.leader(pickTarget(source));
+        Node peer = cluster.leader(source);
+        if (leader != null && peer != null && leader != peer) {
+            isolate(leader, peer, source, false);
+        }
+    }
+
+    private void isolate(Node leader, Node peer, QueueSpec queue, boolean isDelayed) {
         publishShortLived(queue, isDelayed);
-        scheduler.advance(dice.pick(0, 3, 30));
-        Node peer = dice.oneIn(4) ? cluster.thirdNode(leader, successor) : successor;
+        scheduler.advance(dice.pick(0, 3, 10, 30));
         Period outage = operator.interruptLink(leader, peer, dice.pick(300, 3000, 25_000));
         publishShortLived(queue, isDelayed);
         scheduler.advance(dice.pick(5, 30, 100, 250));

@@ -122,7 +122,7 @@ final class SequenceChecker {
             seen.forEach(rejected -> rejecters.add(rejected.consumer));
         }
         boolean hasPriorities =
-                Stream.concat(Stream.of(delivery.queue), sourcesOf(delivery)).anyMatch(QueueSpec::hasPriorities);
+                queuesOf(delivery).anyMatch(QueueSpec::hasPriorities);
         return new Route(
                 message.queue.index(),
                 message.options.delayMillis(),
@@ -135,7 +135,33 @@ final class SequenceChecker {
 
     /** Whether a documented exception lets later messages overtake this one. */
     private boolean mayBeLate(Delivery delivery) {
-        return delivery.isRedelivered && consumerCount(delivery.queue, delivery) > 1;
+        if (delivery.isRedelivered && consumerCount(delivery.queue, delivery) > 1) {
+            return true;
+        }
+        List<QueueSpec> queues = queuesOf(delivery).toList();
+        for (int i = 0; i < queues.size(); i++) {
+            QueueSpec queue = queues.get(i);
+            boolean isOfferedOnce =
+                    i + 1 < queues.size() ? !queues.get(i + 1).isAtLeastOnce() : delivery.message.isDelayed();
+            if (history.wasAbsent(queue, delivery.message)
+                    || history.of(queue).firstMoveAt <= delivery.deliveredAt
+                    || (i > 0 && mayHaveBeenInFlight(queue, delivery))
+                    // The next leader of the source offers again what a full target has refused.
+                    || (isOfferedOnce && queue.hasOverflow("reject-publish") && hadFailover(delivery))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the queue may have sent the message to a consumer that never got it, so that it died late. */
+    private boolean mayHaveBeenInFlight(QueueSpec source, Delivery delivery) {
+        return history.of(source).consumers.stream()
+                .filter(consumer -> consumer.overlaps(delivery.message, delivery.deliveredAt))
+                .anyMatch(consumer -> consumer.end <= delivery.deliveredAt + History.PROPAGATION_MILLIS
+                        || history.failovers.stream()
+                                .anyMatch(failover -> failover.end >= consumer.start
+                                        && failover.overlaps(delivery.message, delivery.deliveredAt)));
     }
 
     /** Returns the number of consumers that the queue had between the publish and the delivery. */
@@ -145,8 +171,9 @@ final class SequenceChecker {
                 .count();
     }
 
-    private Stream<QueueSpec> sourcesOf(Delivery delivery) {
-        return delivery.deaths.stream().map(history::queueOf);
+    /** Returns the queues that the message has passed, the last one first. */
+    private Stream<QueueSpec> queuesOf(Delivery delivery) {
+        return Stream.concat(Stream.of(delivery.queue), delivery.deaths.stream().map(history::queueOf));
     }
 
     private static boolean isForwarded(Delivery delivery) {
