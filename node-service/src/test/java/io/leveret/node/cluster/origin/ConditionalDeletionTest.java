@@ -17,10 +17,15 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.DeletionRequest.Status;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.RequeueState;
+import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplica;
+import io.leveret.node.cluster.replication.QueueRestore;
+import io.leveret.node.cluster.replication.leader.RestorePage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +129,23 @@ class ConditionalDeletionTest {
         publisher.publish(1, "m", true);
         await().untilAsserted(() -> assertThat(publisher.refused).containsExactlyInAnyOrder(1L, 2L));
         assertThat(publisher.confirmed).isEmpty();
+    }
+
+    @Test
+    void leaderRestoresNothingAfterProposingAutoDeletion() {
+        cluster.declare(new QueueDefinition(QUEUE, true, false, true, Map.of()), List.of(new NodeName("a")));
+        QueuePlacement placement = cluster.placement("q");
+        TestSubscriber consumer = cluster.node("a").subscriber("q", 0).start(1);
+        LocalReplica leader = cluster.node("a").replicas.replica(placement.incarnation());
+        cluster.node("a").hearNothingUntil(metadataResumed);
+        consumer.close();
+        await().until(() -> !exists(QUEUE));
+
+        SavedMessage saved = new SavedMessage(new Message("", "q", new byte[2], new byte[1], true), null, RequeueState.NONE);
+        assertThat(QueueRestore.put(leader, placement.epoch(), new RestorePage(1, 1, List.of(saved))))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("being deleted");
     }
 
     @Test

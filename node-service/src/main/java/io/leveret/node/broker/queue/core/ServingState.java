@@ -22,7 +22,7 @@ import java.util.Map;
  * SHUTDOWN    .       .      .       x       .      x   x      x           x    .       .    .       .      .
  * SHEDDING    .       x      .       .       .      .   .      .           .    .       .    .       .      .
  * FENCED      x       .      x       .       .      .   .      .           .    x       .    .       x      .
- * DELETING    .       .      x       .       .      .   .      .           .    .       .    .       .      .
+ * DELETING    .       .      x       .       .      .   .      .           .    x       .    .       .      .
  * CLOSED      x       x      x       x       x      x   x      x           x    x       x    x       x      x
  * </pre>
  *
@@ -55,7 +55,7 @@ public final class ServingState {
         SHEDDING,
         /** The conditions of a deletion are checked, and must hold until it is applied or refused. */
         FENCED,
-        /** The deletion of the unused queue is proposed. A publish does not count as use. */
+        /** The deletion of the unused queue is proposed. Consumers and restores count as use, but publishes do not. */
         DELETING,
         /** The leadership has ended. */
         CLOSED
@@ -82,7 +82,7 @@ public final class ServingState {
         /** Count time without consumers or progress, for x-expires and diagnoses. The count restarts afterwards. */
         IDLE(STOPPED | mask(Reason.PAUSED)),
         /** Append messages from a backup. */
-        RESTORE(READ_ONLY | mask(Reason.FENCED)),
+        RESTORE(READ_ONLY | mask(Reason.FENCED, Reason.DELETING)),
         /** Handle a request of cross-cluster replication. */
         COPY(mask(Reason.UNOPENED, Reason.NO_MAJORITY, Reason.HANDOVER)),
         /** Write to a compacted queue other than by a publish. */

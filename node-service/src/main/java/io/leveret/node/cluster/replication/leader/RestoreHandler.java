@@ -99,7 +99,7 @@ public final class RestoreHandler {
     }
 
     private String describeRefusal(ServingState serving) {
-        if (serving.has(Reason.FENCED)) {
+        if (serving.has(Reason.FENCED) || serving.has(Reason.DELETING)) {
             return "the queue is being deleted";
         }
         return serving.has(Reason.PASSIVE) || serving.has(Reason.SWITCHOVER)
