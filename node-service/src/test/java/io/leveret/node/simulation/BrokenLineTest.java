@@ -2,6 +2,8 @@ package io.leveret.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.queue.core.ServingState;
+import io.leveret.node.broker.queue.core.ServingState.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,8 @@ class BrokenLineTest {
     private static final int MAX_SEEDS = 500;
     private static final String CORE = "cluster/replication/core/";
     private static final String SERVING = "broker/queue/core/ServingState.java";
+    private static final String DRIVER = "cluster/replication/leader/LeaderDriver.java";
+    private static final String DELETER = "cluster/replication/leader/ConditionalDeleter.java";
     private static final String DISK = "cluster/replication/storage/ReplicaDisk.java";
 
     record Line(String loss, String file, String part, String replacement, long seed) {}
@@ -267,6 +271,15 @@ class BrokenLineTest {
                     "mask(Reason.CLAIMS)",
                     2));
 
+    /** Lines of a deletion's fence and of load shedding. */
+    private static final List<Line> SERVING_LINES = List.of(
+            new Line("a fenced leader takes publishes", SERVING, "Reason.HANDOVER, Reason.FENCED", "Reason.HANDOVER", 2),
+            new Line("a fenced leader takes consumers", SERVING, "CONSUME(mask(Reason.FENCED, ", "CONSUME(mask(", 1),
+            new Line("a timeout lifts the fence", DELETER, "failure != null && !serving.has(Reason.CLOSED)", "false", 6),
+            new Line("a deletion outlives its epoch", "cluster/metadata/CommandRules.java", "placement.epoch() != command.epoch()) {\n            return stale(\"no such queue or leadership", "false) {\n return stale(\"", 1),
+            new Line("a shed publish is stored", SERVING, "ACCEPT(mask(Reason.SHEDDING))", "ACCEPT(0)", 1),
+            new Line("a shed publish is confirmed", DRIVER, "OVERLOADED, message);\n            return null;", "OVERLOADED, message);\n return core.state().end();", 1));
+
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
     private static final List<Line> JOURNAL_LINES = List.of(
             new Line(
@@ -364,7 +377,7 @@ class BrokenLineTest {
     Path directory;
 
     static Stream<Line> allLines() {
-        return Stream.of(LINES, DUPLICATE_LINES, RETRY_LINES, JOURNAL_LINES, SITE_LINES, PAIR_LINES)
+        return Stream.of(LINES, DUPLICATE_LINES, RETRY_LINES, SERVING_LINES, JOURNAL_LINES, SITE_LINES, PAIR_LINES)
                 .flatMap(List::stream);
     }
 
@@ -382,6 +395,11 @@ class BrokenLineTest {
     @TestFactory
     Stream<DynamicTest> theSimulationWithRetriesNotices() {
         return RETRY_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofRetries")));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theSimulationWithDeletionsAndOverloadNotices() {
+        return SERVING_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofServing")));
     }
 
     @TestFactory
@@ -425,6 +443,7 @@ class BrokenLineTest {
             case "ofCluster" -> SeedRun.ofCluster(seed);
             case "ofDuplicates" -> SeedRun.ofDuplicates(seed);
             case "ofRetries" -> SeedRun.ofRetries(seed);
+            case "ofServing" -> SeedRun.ofServing(seed);
             case "ofJournal" -> SeedRun.ofJournal(seed);
             case "ofPair" -> SeedRun.ofPair(seed);
             default -> SeedRun.ofSites(seed);

@@ -24,6 +24,9 @@ final class Coverage {
     int setAside;
     int checkpoints;
     int deletes;
+    int checkedDeletions;
+    int staleDeletions;
+    int shed;
     int merges;
     int deduplicated;
     int claimed;
@@ -71,6 +74,9 @@ final class Coverage {
         setAside += other.setAside;
         checkpoints += other.checkpoints;
         deletes += other.deletes;
+        checkedDeletions += other.checkedDeletions;
+        staleDeletions += other.staleDeletions;
+        shed += other.shed;
         merges += other.merges;
         deduplicated += other.deduplicated;
         claimed += other.claimed;

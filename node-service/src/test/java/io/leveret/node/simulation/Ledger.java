@@ -624,6 +624,26 @@ final class Ledger {
         checkKept(leader, placement, false, Confirm::isPersistent);
     }
 
+    /**
+     * The same check for a queue that was deleted as empty. As in RabbitMQ, it may have had unacked messages. A deletion
+     * does not wait for an abandoned replica that can only add transient ones.
+     */
+    void checkDeleted(ReplicaState leader, ReplicaSet placement) {
+        checkKept(leader, placement, false, confirm -> confirm.isPersistent() || !placement.hasAbandoned());
+        for (PublishId message : confirmed.keySet()) {
+            if (isHeld(message, leader) && !deliveries.containsKey(message)) {
+                throw new Violation("I22 confirmed " + message + " is deleted with a queue that was found empty");
+            }
+        }
+    }
+
+    /** A publish that a leader has shed is confirmed only if another attempt was accepted. */
+    void checkShed(PublishId message) {
+        if (confirmed.containsKey(message) && !ids.containsKey(message)) {
+            throw new Violation("I23 " + message + " is shed, and confirmed");
+        }
+    }
+
     private void checkKept(ReplicaState leader, ReplicaSet placement, boolean isAllKept, Predicate<Confirm> isChecked) {
         confirmed.forEach((message, confirm) -> {
             if (!isChecked.test(confirm)

@@ -28,6 +28,11 @@ public final class SeedRun {
                 .run());
     }
 
+    /** Runs {@link SimulatedCluster} with conditional deletions and load shedding. @return what failed, or null */
+    public static @Nullable String ofServing(long seed) {
+        return failure(() -> ServingSimulationTest.simulate(seed, false));
+    }
+
     /** Runs {@link SimulatedNeighbours}. @return what failed, or null */
     public static @Nullable String ofJournal(long seed) {
         return failure(() -> new SimulatedNeighbours(seed, false).run());

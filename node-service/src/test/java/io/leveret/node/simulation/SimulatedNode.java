@@ -2,6 +2,7 @@ package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -60,6 +61,9 @@ final class SimulatedNode {
     /** Holds the journal, if the replicas of several queues share one. */
     @Nullable
     SimulatedProcess process;
+
+    @Nullable
+    SimulatedOverload overload;
 
     SimulatedNode(SimulatedCluster cluster, int number, NodeName name) {
         this.cluster = cluster;
@@ -327,16 +331,16 @@ final class SimulatedNode {
     private void receivedAsLeader(int from, long incarnation, Object message) {
         boolean isLeading = replica != null && replica.leader != null && replica.stream.incarnation() == incarnation;
         if (message instanceof OriginMessage.ToLeader origin) {
-            if (isLeading) {
-                replica.served.onOriginMessage(origin);
-            } else {
+            if (!isLeading) {
                 answer(
                         origin.channel(),
                         incarnation,
                         new OriginMessage.NotLeader(origin.channel(), origin.epoch(), origin.session()));
+            } else if (overload == null || !overload.maybeShed(replica, origin)) {
+                replica.served.onOriginMessage(origin);
             }
         } else if (message instanceof SimulatedConsumer.Subscribe subscribe) {
-            if (isLeading && replica.leader.epoch() == subscribe.epoch()) {
+            if (isLeading && replica.leader.epoch() == subscribe.epoch() && replica.served.serving().allows(Operation.CONSUME)) {
                 SimulatedConsumer.AtLeader consumer = new SimulatedConsumer.AtLeader(replica, from, subscribe);
                 // The client may not know that its former subscription is still there.
                 closeConsumers(each -> each.client() == from);
