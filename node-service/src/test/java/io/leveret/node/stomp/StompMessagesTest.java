@@ -128,7 +128,7 @@ class StompMessagesTest extends StompFixture {
                 "SEND\ndestination:/amq/queue/full\nreceipt:1\n\n\0SEND\ndestination:/amq/queue/full\nreceipt:2\n\n\0");
 
         assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo("1");
-        assertThat(assertClosedWith(client, "Message refused", "/amq/queue/full")
+        assertThat(assertClosedWith(client, "Message refused", "/amq/queue/full' has refused a message: it is full.")
                         .header("receipt-id"))
                 .isEqualTo("2");
     }

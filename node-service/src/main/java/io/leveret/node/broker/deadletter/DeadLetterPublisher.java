@@ -16,6 +16,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.DeadLetterForwarder;
 import io.leveret.node.broker.queue.core.DeadLetterStore;
+import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.ConfirmAggregator.Refusal;
 import io.leveret.node.broker.vhost.RoutedMessage;
@@ -50,6 +51,7 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterPublisher implements DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Set<Reason> UNATTENDED_REASONS = Set.of(Reason.EXPIRED, Reason.OVERFLOW);
 
     private final Definitions definitions;
     private final QueueName queue;
@@ -62,6 +64,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     private final RouteResolver routes;
     private final ConfirmAggregator confirms;
     private final DeadLetterBacklog backlog = new DeadLetterBacklog();
+    private final SendHistory history = new SendHistory();
     private final DeadLetterLoader loader;
     private final SettlementNotifier notifier;
     private final Map<QueueHandle, TargetQueue> targets = new LinkedHashMap<>();
@@ -71,12 +74,6 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
 
     /** Unroutable dead letters to route again once this node has the latest definitions. */
     private final List<Loaded> awaitingCatchUp = new ArrayList<>();
-
-    /** Dead letters that a full target has refused permanently. They may still wait for other targets. */
-    private final IdBitmap refusedIds = new IdBitmap();
-
-    /** Dead letters that a target has not confirmed, but may have delivered. */
-    private final IdBitmap resentIds = new IdBitmap();
 
     /** Why the last dead letter was parked without a target, and the queue that was too small for it, if any. */
     private DeadLetterBlockage.Kind unroutableKind = DeadLetterBlockage.Kind.NO_ROUTE;
@@ -251,7 +248,16 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         }
         Message message = route.message().withPublishId(PublishId.ofDeadLetter(incarnation, id));
         confirms.publishInOrder(
-                route.path(), new RoutedMessage(message, handles), resentIds.contains(id), new Copies(attempt, route));
+                route.path(), new RoutedMessage(message, handles), isRedelivered(attempt), new Copies(attempt, route));
+    }
+
+    /**
+     * A message that is flagged in this queue may be a repeat, whose original has become a dead letter under another id.
+     * Those that a consumer gave up are exempt, because it has seen the flag, and most have it from a requeue.
+     */
+    private boolean isRedelivered(SendAttempt attempt) {
+        return history.isResent(attempt.id)
+                || (attempt.isRedelivered && UNATTENDED_REASONS.contains(store.reason(attempt.id)));
     }
 
     /** If a target that it waits for has left the route, all queues get it. Those that have it deduplicate it. */
@@ -267,9 +273,9 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
                 return waiting;
             }
             backlog.unpark(id);
-            refusedIds.remove(id);
             all.removeIf(target -> loader.isAwaiting(id, target::equals));
         }
+        history.onRoutedToAll(id);
         return all;
     }
 
@@ -305,11 +311,11 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
                 onRefused(attempt, target, outcome, route.message().body().length);
             }
             resume(target);
-            if (!attempt.awaited.isEmpty()) {
-                return;
-            }
             if (backlog.isParked(attempt.id) || loader.isAwaiting(attempt.id, any -> true)) {
-                loader.release(attempt);
+                history.onSent(attempt.id);
+                if (attempt.awaited.isEmpty()) {
+                    loader.release(attempt);
+                }
             } else {
                 notifier.onCompleted(attempt.id, route.queues());
                 complete(attempt, isReleasing ? MessageOutcome.RELEASED : MessageOutcome.DEAD_LETTERED);
@@ -331,13 +337,12 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
         String cause = new Refusal(target.handle, isFull ? PublishOutcome.FULL : reported).describe();
         if (isFull && !routes.isAtLeastOnce()) {
             logDiscard(cause);
-            refusedIds.add(attempt.id);
+            history.onDiscarded(attempt.id);
             attempt.refusedBy = target.handle.name().value();
             target.onCompleted();
             return;
         }
-        // Even if this leader is full, its predecessor may have got the same publish, and delivered it.
-        resentIds.add(attempt.id);
+        history.onUnconfirmed(attempt.id);
         if (isFull && bodyBytes > settings.maxLengthBytes()) {
             // It waits for a higher limit outside the target's list, where it would block the smaller ones behind it.
             logBlockage(cause);
@@ -359,8 +364,8 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
 
     private void complete(SendAttempt attempt, MessageOutcome outcome) {
         loader.release(attempt);
-        resentIds.remove(attempt.id);
-        boolean isRefused = refusedIds.remove(attempt.id);
+        boolean isRefused = history.isDiscarded(attempt.id);
+        history.remove(attempt.id);
         store.complete(attempt.id, isRefused ? MessageOutcome.TARGET_FULL : outcome, attempt.refusedBy);
     }
 
@@ -440,6 +445,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
     @Override
     public void onSettled(IdRangeSet deadLetters, MessageId floor) {
         if (!isClosed) {
+            history.trim(floor);
             notifier.onSettled(deadLetters, floor, store.count());
             scheduleTick();
         }

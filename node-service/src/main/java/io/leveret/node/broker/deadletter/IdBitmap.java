@@ -121,6 +121,13 @@ final class IdBitmap {
         return true;
     }
 
+    /** Removes the blocks that have only lower ids than this one. */
+    void trim(MessageId floor) {
+        if (!blocks.isEmpty()) {
+            blocks.headMap(blockId(floor)).clear();
+        }
+    }
+
     /** Returns the lowest id that is not below the given one, or null. */
     @Nullable
     MessageId ceiling(MessageId from) {

@@ -35,6 +35,7 @@ public final class StoredQueue implements QueueHandle {
     public Publisher lastPublisher;
     Runnable beforeCounts = () -> {};
     public final List<Message> messages = new ArrayList<>();
+    public final List<Message> redelivered = new ArrayList<>();
     public final List<String> settledDeadLetters = new ArrayList<>();
 
     public StoredQueue(QueueName name) {
@@ -86,6 +87,7 @@ public final class StoredQueue implements QueueHandle {
 
     @Override
     public void publishRedelivered(Publisher publisher, long number, Message message) {
+        redelivered.add(message);
         publish(publisher, number, message);
     }
 

@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.broker.definitions.Feature;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplica;
+import io.leveret.node.cluster.replication.core.ChannelKey;
+import io.leveret.node.cluster.replication.core.OriginMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,12 +127,48 @@ class DeadLetterClusterTest {
         publisher
                 .executor()
                 .execute(() -> bodies.forEach(body -> publisher.publishOne(ClusterFixture.message(body, true))));
-        await().until(() -> cluster.outcomes("b", "target").toString().contains("refused"));
+        await().until(() -> !cluster.outcomes("b", "target").declined().isEmpty());
 
         TestSubscriber consumer =
                 cluster.node("b").subscriber("target", 0).acking().start(1);
         await().until(() -> consumer.deliveries.size() == bodies.size());
         assertThat(consumer.bodies()).isEqualTo(bodies);
+    }
+
+    @Test
+    void refusedPublishThatIsResentBecomesAFlaggedDeadLetter() {
+        cluster.declare("target", "b");
+        cluster.declare(
+                "source",
+                true,
+                Map.of(
+                        "x-max-length", 0,
+                        "x-overflow", "reject-publish-dlx",
+                        "x-dead-letter-exchange", "",
+                        "x-dead-letter-routing-key", "target"),
+                "b");
+        TestSubscriber consumer = cluster.node("b").subscriber("target", 0).start(0);
+        cluster.node("b").queue("source");
+        QueuePlacement placement = cluster.placement("source");
+        LocalReplica replica =
+                await().until(() -> cluster.node("b").replicas.replica(placement.incarnation()), Objects::nonNull);
+        statistics("source");
+        // What an origin sends if its link breaks before the nack arrives. No node has this number.
+        ChannelKey channel = new ChannelKey(99, 1, 1);
+        long epoch = placement.epoch();
+        Message message = ClusterFixture.message("m", true);
+        replica.executor()
+                .execute(() -> List.of(
+                                new OriginMessage.Open(channel, epoch, 1, 0, 0),
+                                new OriginMessage.Publish(channel, epoch, 1, 1, 1, 0, message, false),
+                                new OriginMessage.Open(channel, epoch, 2, 0, 0),
+                                new OriginMessage.Publish(channel, epoch, 2, 1, 1, epoch, message, false))
+                        .forEach(replica::onOriginMessage));
+
+        await().until(() -> consumer.deliveries.size() == 2);
+        assertThat(consumer.deliveries)
+                .map(TestSubscriber.Delivery::isRedelivered)
+                .containsExactly(false, true);
     }
 
     @Test

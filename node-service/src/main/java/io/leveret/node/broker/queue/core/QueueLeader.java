@@ -192,6 +192,11 @@ public final class QueueLeader {
         return origin == null ? null : id;
     }
 
+    /** Whether {@link #publish} would refuse the message and store it as a dead letter, unless it can make room. */
+    public boolean wouldDeadLetter(Message message) {
+        return settings.isDeadLetteringRefused() && !remover.fits(message, 0);
+    }
+
     /** Whether a refused publish takes memory, as a dead letter. */
     public boolean storesRefusedPublishes() {
         return settings.isDeadLetteringRefused();

@@ -42,6 +42,11 @@ public interface LeaderOutput extends ReplicaOutput {
         return PublishOutcome.UNKNOWN;
     }
 
+    /** Whether the queue is too full for the message, and turns what it rejects into dead letters. */
+    default boolean wouldDeadLetter(Message message) {
+        return false;
+    }
+
     /** Returns true, and counts the message as dropped, if the queue has accepted one with the same key. */
     default boolean deduplicate(Message message) {
         return false;

@@ -408,6 +408,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
+    public boolean wouldDeadLetter(Message message) {
+        return queue.wouldDeadLetter(message);
+    }
+
+    @Override
     public boolean deduplicate(Message message) {
         boolean isDuplicate = queue.findOriginal(message) != null;
         if (isDuplicate) {

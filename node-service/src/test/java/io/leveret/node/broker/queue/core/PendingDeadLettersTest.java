@@ -47,6 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a leader with the production forwarder, beyond all its windows. Routing keys name the target queues. */
 class PendingDeadLettersTest {
@@ -474,6 +475,67 @@ class PendingDeadLettersTest {
         target.hasLeader = true;
         expire(List.of("new"), "target");
         assertThat(bodies(target)).containsExactly("1", "new");
+    }
+
+    @Test
+    void repeatAfterAChangeOfTheRouteIsFlagged() {
+        StoredQueue up = declare("up", Map.of());
+        StoredQueue down = declare("down", Map.of());
+        down.hasLeader = false;
+        expire(numbers(3), "up", "down");
+        assertThat(up.redelivered).isEmpty();
+        configure(Map.of("dead-letter-routing-key", "up"));
+        elapse();
+        assertThat(up.messages).hasSize(6);
+        assertThat(up.redelivered).isEqualTo(up.messages.subList(3, 6));
+    }
+
+    @Test
+    void firstCopyThatHadToWaitIsNotFlagged() {
+        declare("up", Map.of());
+        StoredQueue down = declare("down", Map.of());
+        down.hasLeader = false;
+        expire(numbers(3), "up", "down");
+        down.hasLeader = true;
+        elapse();
+        assertThat(down.messages).hasSize(3);
+        assertThat(down.redelivered).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repeatAfterAMoveHasGivenItBackIsFlagged(boolean wasConfirmed) {
+        StoredQueue target = declare("target", Map.of());
+        StoredQueue down = declare("down", Map.of());
+        down.hasLeader = false;
+        target.isStalled = !wasConfirmed;
+        expire(numbers(1), "target", "down");
+        target.hasLeader = false;
+        target.isStalled = false;
+        elapse();
+        MessageId id = source.state.live().first().id();
+        source.inside(() -> assertThat(source.leader.take(id)).isTrue());
+        target.hasLeader = true;
+        down.hasLeader = true;
+        elapse();
+        source.inside(() -> source.leader.giveBack(id));
+        elapse();
+        assertThat(target.messages).hasSize(2);
+        assertThat(target.redelivered).containsExactly(target.messages.get(1));
+        assertThat(down.messages).hasSize(1);
+    }
+
+    @Test
+    void possibleRepeatKeepsItsFlagWhenItOverflows() {
+        configure(Map.of("max-length", 0));
+        StoredQueue target = declare("q", Map.of());
+        source.inside(() -> {
+            source.leader.publish(LeaderFixture.message("new"), null, 0, false);
+            source.leader.publish(LeaderFixture.message("resent"), null, 0, true);
+        });
+        elapse();
+        assertThat(bodies(target)).containsExactly("new", "resent");
+        assertThat(target.redelivered).containsExactly(target.messages.get(1));
     }
 
     @Test
