@@ -85,6 +85,10 @@ public final class LeaderDriver {
 
     /** Called when the vhost may have switched between active and passive. */
     public void configure(QueueMode mode) {
+        // Add before removing, so that no listener finds the queue serving between the two.
+        if (mode == QueueMode.PAUSED) {
+            serving.set(Reason.SWITCHOVER, true);
+        }
         serving.set(Reason.PASSIVE, mode == QueueMode.PASSIVE);
         serving.set(Reason.SWITCHOVER, mode == QueueMode.PAUSED);
     }
