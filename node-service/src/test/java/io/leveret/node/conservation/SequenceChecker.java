@@ -121,8 +121,7 @@ final class SequenceChecker {
             }
             seen.forEach(rejected -> rejecters.add(rejected.consumer));
         }
-        boolean hasPriorities =
-                queuesOf(delivery).anyMatch(QueueSpec::hasPriorities);
+        boolean hasPriorities = queuesOf(delivery).anyMatch(QueueSpec::hasPriorities);
         return new Route(
                 message.queue.index(),
                 message.options.delayMillis(),

@@ -307,7 +307,8 @@ class JournalReleaseTest {
             @Override
             public void onReclaimRequest(ReclaimRequest request) {
                 count = Arrays.stream(positions).filter(request::covers).count();
-                request.respond(() -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
+                request.respond(
+                        () -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
             }
 
             @Override
@@ -318,6 +319,8 @@ class JournalReleaseTest {
         onDisk.settleDown();
         onDisk.journal.close();
         // The buffers of the segment take half of that.
-        assertThat(bytesPerRecord).singleElement(InstanceOfAssertFactories.DOUBLE).isLessThan(15);
+        assertThat(bytesPerRecord)
+                .singleElement(InstanceOfAssertFactories.DOUBLE)
+                .isLessThan(15);
     }
 }

@@ -2,8 +2,6 @@ package io.leveret.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.broker.queue.core.ServingState;
-import io.leveret.node.broker.queue.core.ServingState.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,12 +271,24 @@ class BrokenLineTest {
 
     /** Lines of a deletion's fence and of load shedding. */
     private static final List<Line> SERVING_LINES = List.of(
-            new Line("a fenced leader takes publishes", SERVING, "Reason.HANDOVER, Reason.FENCED", "Reason.HANDOVER", 2),
+            new Line(
+                    "a fenced leader takes publishes", SERVING, "Reason.HANDOVER, Reason.FENCED", "Reason.HANDOVER", 2),
             new Line("a fenced leader takes consumers", SERVING, "CONSUME(mask(Reason.FENCED, ", "CONSUME(mask(", 1),
-            new Line("a timeout lifts the fence", DELETER, "failure != null && !serving.has(Reason.CLOSED)", "false", 6),
-            new Line("a deletion outlives its epoch", "cluster/metadata/CommandRules.java", "placement.epoch() != command.epoch()) {\n            return stale(\"no such queue or leadership", "false) {\n return stale(\"", 1),
+            new Line(
+                    "a timeout lifts the fence", DELETER, "failure != null && !serving.has(Reason.CLOSED)", "false", 6),
+            new Line(
+                    "a deletion outlives its epoch",
+                    "cluster/metadata/CommandRules.java",
+                    "placement.epoch() != command.epoch()) {\n            return stale(\"no such queue or leadership",
+                    "false) {\n return stale(\"",
+                    1),
             new Line("a shed publish is stored", SERVING, "ACCEPT(mask(Reason.SHEDDING))", "ACCEPT(0)", 1),
-            new Line("a shed publish is confirmed", DRIVER, "OVERLOADED, message);\n            return null;", "OVERLOADED, message);\n return core.state().end();", 1));
+            new Line(
+                    "a shed publish is confirmed",
+                    DRIVER,
+                    "OVERLOADED, message);\n            return null;",
+                    "OVERLOADED, message);\n return core.state().end();",
+                    1));
 
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
     private static final List<Line> JOURNAL_LINES = List.of(

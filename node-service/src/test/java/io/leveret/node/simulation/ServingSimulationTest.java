@@ -19,7 +19,8 @@ class ServingSimulationTest {
         for (long seed : SEEDS.all()) {
             all.add(SEEDS.<Coverage>run(seed, each -> simulate(each, SEEDS.isTraced())));
         }
-        System.out.println(SEEDS.all().size() + " seeds: deleted if empty " + all.checkedDeletions + ", stale deletions " + all.staleDeletions + ", shed " + all.shed + ", " + all);
+        System.out.println(SEEDS.all().size() + " seeds: deleted if empty " + all.checkedDeletions
+                + ", stale deletions " + all.staleDeletions + ", shed " + all.shed + ", " + all);
         if (!SEEDS.isTraced()) {
             assertThat(List.of(all.checkedDeletions, all.staleDeletions, all.shed))
                     .allMatch(count -> count > SEEDS.all().size() / 4);

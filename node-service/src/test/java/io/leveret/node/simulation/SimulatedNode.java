@@ -340,7 +340,9 @@ final class SimulatedNode {
                 replica.served.onOriginMessage(origin);
             }
         } else if (message instanceof SimulatedConsumer.Subscribe subscribe) {
-            if (isLeading && replica.leader.epoch() == subscribe.epoch() && replica.served.serving().allows(Operation.CONSUME)) {
+            if (isLeading
+                    && replica.leader.epoch() == subscribe.epoch()
+                    && replica.served.serving().allows(Operation.CONSUME)) {
                 SimulatedConsumer.AtLeader consumer = new SimulatedConsumer.AtLeader(replica, from, subscribe);
                 // The client may not know that its former subscription is still there.
                 closeConsumers(each -> each.client() == from);

@@ -141,7 +141,8 @@ class ConditionalDeletionTest {
         consumer.close();
         await().until(() -> !exists(QUEUE));
 
-        SavedMessage saved = new SavedMessage(new Message("", "q", new byte[2], new byte[1], true), null, RequeueState.NONE);
+        SavedMessage saved =
+                new SavedMessage(new Message("", "q", new byte[2], new byte[1], true), null, RequeueState.NONE);
         assertThat(QueueRestore.put(leader, placement.epoch(), new RestorePage(1, 1, List.of(saved))))
                 .failsWithin(TIMEOUT)
                 .withThrowableThat()

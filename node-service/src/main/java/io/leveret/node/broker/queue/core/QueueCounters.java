@@ -19,7 +19,8 @@ final class QueueCounters {
             QueueState state,
             long lastUsedMillis,
             ConsumerRegistry consumers,
-            QueueStatistics.Retries retries, long uncommittedDeadLetters,
+            QueueStatistics.Retries retries,
+            long uncommittedDeadLetters,
             QueueStatistics.Observation observation) {
         LiveMessages live = state.live();
         LiveMessage oldest = live.first();

@@ -483,7 +483,13 @@ public final class QueueLeader {
         executor.assertInExecutor();
         QueueCounts counts = flushAndCount();
         return components.counters.toStatistics(
-                counts, state, loop.lastTurnMillis(), consumers, components.retries.statistics(), deadLetters.uncommittedCount(), observation());
+                counts,
+                state,
+                loop.lastTurnMillis(),
+                consumers,
+                components.retries.statistics(),
+                deadLetters.uncommittedCount(),
+                observation());
     }
 
     private QueueStatistics.Observation observation() {

@@ -284,7 +284,8 @@ class LiveMessagesTest {
             live.add(new LiveMessage(new MessageId(1, index), 10L * index, 7, 0, 0, LiveMessage.NEVER, null));
         }
         live.remove(new MessageId(1, 101));
-        assertThat(LiveSnapshot.positionsIn(List.of(live.snapshot()), 1000, 1041)).containsExactly(1000, 1020, 1030, 1040);
+        assertThat(LiveSnapshot.positionsIn(List.of(live.snapshot()), 1000, 1041))
+                .containsExactly(1000, 1020, 1030, 1040);
         List<Long> gone = new ArrayList<>();
         live.relocate(new long[] {1000, 1010, 20_000}, new long[] {1L << 62, 1L << 62 | 5, 7}, gone::add);
         assertThat(gone).containsExactly(1L << 62 | 5);
@@ -294,7 +295,8 @@ class LiveMessagesTest {
         assertThat(live.get(new MessageId(1, 2000)))
                 .extracting(LiveMessage::position)
                 .isEqualTo(7L);
-        assertThat(LiveSnapshot.positionsIn(List.of(live.snapshot()), 1L << 62, Long.MAX_VALUE)).containsExactly(1L << 62);
+        assertThat(LiveSnapshot.positionsIn(List.of(live.snapshot()), 1L << 62, Long.MAX_VALUE))
+                .containsExactly(1L << 62);
     }
 
     @Test

@@ -38,7 +38,8 @@ class RemovalWindowTest {
         Client client = queue.consume(1);
         long lastTurn = queue.loop.currentTimeMillis();
         queue.loop.advanceMillis(5_000);
-        queue.inside(() -> assertThat(queue.leader.statistics().idleSinceMillis()).isEqualTo(lastTurn));
+        queue.inside(
+                () -> assertThat(queue.leader.statistics().idleSinceMillis()).isEqualTo(lastTurn));
 
         resumeCommits();
         assertThat(queue.state.live().count()).isZero();

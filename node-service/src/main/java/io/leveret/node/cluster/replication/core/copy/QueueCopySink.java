@@ -43,7 +43,8 @@ final class QueueCopySink {
     void onEventApplied(TailEvent event) {
         boolean isPublish =
                 event.event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published;
-        isInvalid |= !isApplying && (isPublish || event.isMessageAdded || !event.removed().isEmpty());
+        isInvalid |= !isApplying
+                && (isPublish || event.isMessageAdded || !event.removed().isEmpty());
     }
 
     /** Returns whether all ids are from earlier epochs, so that none can collide with this leader's events. */
