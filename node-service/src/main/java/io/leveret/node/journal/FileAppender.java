@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
  */
 final class FileAppender {
     private static final int FLUSH_BYTES = 1 << 20;
+    /** Has room for the record that makes a flush due. Twice the size would take a whole region of the heap. */
+    private static final int MAX_DOUBLED_BYTES = FLUSH_BYTES + FLUSH_BYTES / 2;
     /**
      * Maximum bytes written between fsyncs. A single fsync of a large checkpoint would delay the log's fsyncs, and
      * could exceed the disk stall deadline.
@@ -19,7 +21,7 @@ final class FileAppender {
     /** The journal position that corresponds to file offset 0. Each record's CRC is seeded with its position. */
     private final long base;
 
-    private ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
     private long writtenOffset;
     private long unforcedBytes;
 
@@ -67,7 +69,8 @@ final class FileAppender {
     private void ensureCapacity(int size) {
         if (buffer.remaining() < size) {
             int requiredBytes = buffer.position() + size;
-            ByteBuffer larger = ByteBuffer.allocate(Math.max(requiredBytes, 2 * buffer.capacity()));
+            int doubledBytes = Math.min(2 * buffer.capacity(), MAX_DOUBLED_BYTES);
+            ByteBuffer larger = ByteBuffer.allocate(Math.max(requiredBytes, doubledBytes));
             buffer = larger.put(buffer.flip());
         }
     }
@@ -95,9 +98,11 @@ final class FileAppender {
         }
     }
 
+    /** Also frees the buffer, because a segment keeps its appenders for as long as it has live records. */
     void force() throws IOException, FsyncFailedException {
         flush();
         file.forceOrFail();
         unforcedBytes = 0;
+        buffer = ByteBuffer.allocate(0);
     }
 }

@@ -307,8 +307,7 @@ class JournalReleaseTest {
             @Override
             public void onReclaimRequest(ReclaimRequest request) {
                 count = Arrays.stream(positions).filter(request::covers).count();
-                request.respond(
-                        () -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
+                request.respond(() -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
             }
 
             @Override
@@ -318,9 +317,24 @@ class JournalReleaseTest {
         });
         onDisk.settleDown();
         onDisk.journal.close();
-        // The buffers of the segment take half of that.
-        assertThat(bytesPerRecord)
-                .singleElement(InstanceOfAssertFactories.DOUBLE)
-                .isLessThan(15);
+        assertThat(bytesPerRecord).singleElement(InstanceOfAssertFactories.DOUBLE).isLessThan(10);
+    }
+
+    @Test
+    void aSegmentKeepsNoBuffers(@TempDir Path directory) throws IOException {
+        SteppedJournal onDisk = new SteppedJournal(
+                new DiskStorage(directory, FileJournal.MAX_OPEN_FILES),
+                new JournalSettings(2 << 20, 1, 2 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 1000));
+        LiveHeap heap = new LiveHeap();
+        for (long id = 1; id <= 5_000; id++) {
+            onDisk.owner.publish(1, id, 10_000);
+            if (id % 50 == 0) {
+                onDisk.settleDown();
+            }
+        }
+        int segments = onDisk.journal.statistics().segments();
+        assertThat(segments).isGreaterThan(15);
+        assertThat(heap.bytesPer(segments)).isLessThan(500_000);
+        onDisk.journal.close();
     }
 }
