@@ -9,21 +9,21 @@ import java.util.Map;
  * the component that knows it, and all others ask {@link #allows} instead of keeping a copy.
  *
  * <pre>
- *             publish accept consume deliver credit get expire dead-letter idle restore copy compact delete auto-delete
- * UNOPENED    .       .      .       .       .      .   .      x           .    .       x    .       x      .
- * CLAIMS      .       .      .       x       .      x   x      x           .    .       .    .       .      .
- * INDEXING    .       .      .       .       .      .   .      .           .    x       .    x       .      .
- * NO_MAJORITY x       .      .       x       .      x   x      x           x    x       x    x       x      .
- * PAUSED      .       .      .       x       x      .   .      .           x    .       .    .       .      .
- * SWITCHOVER  .       .      .       x       .      x   x      x           x    x       .    x       .      x
- * PASSIVE     x       .      .       x       .      x   x      x           x    x       .    x       .      x
- * MOVING      .       .      .       x       .      x   x      x           x    .       .    .       .      .
- * HANDOVER    x       .      .       .       .      .   .      .           .    x       x    x       .      .
- * SHUTDOWN    .       .      .       x       .      x   x      x           x    .       .    .       .      .
- * SHEDDING    .       x      .       .       .      .   .      .           .    .       .    .       .      .
- * FENCED      x       .      x       .       .      .   .      .           .    x       .    .       x      .
- * DELETING    .       .      x       .       .      .   .      .           .    x       .    .       .      .
- * CLOSED      x       x      x       x       x      x   x      x           x    x       x    x       x      x
+ *             publish accept consume deliver credit get expire dead-letter idle restore copy compact delete auto-delete join
+ * UNOPENED    .       .      .       .       .      .   .      x           .    .       x    .       x      .           .
+ * CLAIMS      .       .      .       x       .      x   x      x           .    .       .    .       .      .           .
+ * INDEXING    .       .      .       .       .      .   .      .           .    x       .    x       .      .           .
+ * NO_MAJORITY x       .      .       x       .      x   x      x           x    x       x    x       x      .           .
+ * PAUSED      .       .      .       x       x      .   .      .           x    .       .    .       .      .           .
+ * SWITCHOVER  .       .      .       x       .      x   x      x           x    x       .    x       .      x           .
+ * PASSIVE     x       .      .       x       .      x   x      x           x    x       .    x       .      x           .
+ * MOVING      .       .      .       x       .      x   x      x           x    .       .    .       .      .           .
+ * HANDOVER    x       .      .       .       .      .   .      .           .    x       x    x       .      .           .
+ * SHUTDOWN    .       .      .       x       .      x   x      x           x    .       .    .       .      .           .
+ * SHEDDING    .       x      .       .       .      .   .      .           .    .       .    .       .      .           .
+ * FENCED      x       .      x       .       .      .   .      .           .    x       .    .       x      .           x
+ * DELETING    .       .      x       .       .      .   .      .           .    x       .    .       .      .           .
+ * CLOSED      x       x      x       x       x      x   x      x           x    x       x    x       x      x           x
  * </pre>
  *
  * Owned by the queue's executor.
@@ -90,7 +90,9 @@ public final class ServingState {
         /** Decide a deletion that has conditions. */
         DELETE(mask(Reason.UNOPENED, Reason.NO_MAJORITY, Reason.FENCED)),
         /** Delete the queue because its last consumer has left. */
-        AUTO_DELETE(mask(Reason.SWITCHOVER, Reason.PASSIVE));
+        AUTO_DELETE(mask(Reason.SWITCHOVER, Reason.PASSIVE)),
+        /** Add a mirror to the in-sync set. That would hide from a pending deletion that its messages were merged. */
+        JOIN(mask(Reason.FENCED));
 
         private final int forbiddenBy;
 

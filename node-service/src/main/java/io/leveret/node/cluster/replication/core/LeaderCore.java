@@ -291,6 +291,11 @@ public final class LeaderCore implements QueueLog {
                 session -> inSync.placement().inSyncCount() >= minAfterEviction() && detector.isInBackoff(session));
     }
 
+    /** Keeps all mirrors from being added to the in-sync set while the condition holds. */
+    public void blockJoinsWhile(BooleanSupplier condition) {
+        reconciliation.blockJoinsWhile(session -> condition.getAsBoolean());
+    }
+
     private int minAfterEviction() {
         return MirroringPolicy.keptByEviction(settings.minInSync());
     }

@@ -344,9 +344,9 @@ final class Reconciliation {
                 && inSync.sessions().stream().allMatch(session -> session.isCompared && session.missingIds.isEmpty());
     }
 
-    /** Sets a condition that keeps a synchronised mirror from being added to the in-sync set. */
+    /** Adds a condition that keeps a synchronised mirror from being added to the in-sync set. */
     void blockJoinsWhile(Predicate<MirrorSession> condition) {
-        isJoinBlocked = condition;
+        isJoinBlocked = isJoinBlocked.or(condition);
     }
 
     /** Proposes to add every fully synchronised mirror to the in-sync set. */

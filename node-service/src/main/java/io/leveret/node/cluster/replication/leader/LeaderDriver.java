@@ -45,6 +45,7 @@ public final class LeaderDriver {
             QueueCopyHandler.MessageReader reader,
             PlannedMove.Timeouts moveTimeouts) {
         serving.set(Reason.UNOPENED, !core.placement().isOpened());
+        core.blockJoinsWhile(() -> !serving.allows(Operation.JOIN));
         this.core = core;
         this.queue = queueFactory.apply(serving);
         this.store = new QueueStore(queue);

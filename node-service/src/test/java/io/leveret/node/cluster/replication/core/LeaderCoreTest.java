@@ -14,6 +14,7 @@ import io.leveret.node.cluster.replication.core.copy.QueueCopySource;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class LeaderCoreTest {
@@ -350,6 +351,23 @@ class LeaderCoreTest {
                 .containsExactly("3 gets 5/4");
         it.answer(3, 1, 4, 3, 3, 3);
         assertThat(it.taken()).containsExactly("ack 4..4");
+    }
+
+    @Test
+    void aJoinWaitsWhileItIsBlocked() {
+        LeaderFixture it = joining();
+        AtomicBoolean isFenced = new AtomicBoolean(true);
+        it.core.blockJoinsWhile(isFenced::get);
+        MirrorSession session = it.core.sessions().iterator().next();
+        it.core.onBodiesRead(session, copies(it.reads.get(0)));
+        it.answer(3, 1, 3, 3, 2, 2);
+        it.core.onBodiesRead(session, copies(it.reads.get(1)));
+        it.answer(3, 1, 3, 3, 3, 3);
+        assertThat(it.taken()).doesNotContain("join 3");
+
+        isFenced.set(false);
+        it.core.tick(0);
+        assertThat(it.taken()).containsExactly("join 3");
     }
 
     @Test
