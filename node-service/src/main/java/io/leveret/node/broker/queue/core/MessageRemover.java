@@ -49,6 +49,7 @@ final class MessageRemover {
      */
     private static final class Drop {
         final long credit;
+        MessageId firstLaterId = MessageId.LAST;
         long laterCount;
         long laterBytes;
 
@@ -109,6 +110,7 @@ final class MessageRemover {
     void onPublished(MessageId id, int bodyBytes, long deadline) {
         window.onPublished();
         if (unfinishedDrop != null) {
+            unfinishedDrop.firstLaterId = unfinishedDrop.firstLaterId.min(id);
             unfinishedDrop.laterCount++;
             unfinishedDrop.laterBytes += bodyBytes;
         }
@@ -222,7 +224,7 @@ final class MessageRemover {
     private long creditedBytes(long credit) {
         return credit >= readySet.count()
                 ? readySet.bytes()
-                : readySet.slice(credit, 0).skippedBytes();
+                : readySet.slice(credit, 0, MessageId.LAST).skippedBytes();
     }
 
     /** Drops head messages while the queue is too long. Returns true if it stopped at the allowance. */
@@ -256,7 +258,7 @@ final class MessageRemover {
     /** Drops the oldest messages behind those for which consumers have credit. */
     private boolean dropBehind(Drop drop) {
         int allowance = allowance();
-        ReadySet.Slice slice = readySet.slice(drop.credit, allowance);
+        ReadySet.Slice slice = readySet.slice(drop.credit, allowance, drop.firstLaterId);
         for (MessageId id : slice.ids()) {
             long count = readySet.count() - drop.credit - drop.laterCount;
             if (settings.allows(count, readySet.bytes() - slice.skippedBytes() - drop.laterBytes)) {
@@ -275,6 +277,9 @@ final class MessageRemover {
             MessageId retrying = readySet.takeRetryingBeforeFirst();
             if (retrying != null) {
                 onTaken(retrying.epoch(), retrying.index(), QueueEvent.Reason.OVERFLOW);
+            } else if (drop.laterCount > 0) {
+                // A later publish with a higher priority may have become the head.
+                readySet.slice(0, 1, drop.firstLaterId).ids().forEach(id -> remove(id, QueueEvent.Reason.OVERFLOW));
             } else if (readySet.hasFirst()) {
                 removeHead(QueueEvent.Reason.OVERFLOW);
             }

@@ -230,15 +230,23 @@ final class ReadySet {
     /** Ready messages in delivery order, and the total body size of those before them. */
     record Slice(long skippedBytes, List<MessageId> ids) {}
 
-    /** Returns up to {@code maxCount} ready messages after the first {@code offset}. Takes time linear in both. */
-    Slice slice(long offset, int maxCount) {
+    /**
+     * Returns up to {@code maxCount} ready messages after the first {@code offset}, of those with an id below
+     * {@code end}. Takes time linear in both numbers.
+     */
+    Slice slice(long offset, int maxCount, MessageId end) {
         long skippedBytes = 0;
         long remaining = offset + maxCount;
         List<MessageId> ids = new ArrayList<>();
         MessageCursor next = new MessageCursor();
         for (int priority = live.topPriority(); priority >= 0 && remaining > 0; priority--) {
-            for (next.moveTo(cursor(priority)); remaining > 0 && live.findReady(next); live.skip(next)) {
-                if (remaining-- > maxCount) {
+            MessageCursor start = cursor(priority);
+            // Advance the cursor itself, or each call would pass the messages that earlier ones have taken.
+            live.findReady(start);
+            for (next.moveTo(start); remaining > 0 && live.findReady(next); live.skip(next)) {
+                if (next.isAfter(end.epoch(), end.index() - 1)) {
+                    break;
+                } else if (remaining-- > maxCount) {
                     skippedBytes += live.chunkAt(next).bodyBytes(next.slot);
                 } else {
                     ids.add(next.id());

@@ -2,10 +2,13 @@ package io.leveret.node.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.LeaderFixture.Client;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -70,6 +73,27 @@ class RemovalWindowTest {
         IntStream.range(0, 100).forEach(i -> queue.publish("new" + i));
         resumeCommits();
         assertThat(consumer.got).hasSize(110).startsWith("1:9990");
+    }
+
+    @Test
+    void slowDropSparesLaterPublishesOfAHigherPriority() {
+        queue.configure(Map.of("x-max-priority", 5));
+        publishAndHoldCommits(BACKLOG);
+        queue.configure(Map.of("x-max-priority", 5, "x-max-length", 10));
+        Client consumer = queue.consume(0);
+        Message urgent = new Message(
+                "",
+                "q",
+                MessageProperties.builder().priority(5).toBytes(),
+                "new".getBytes(StandardCharsets.UTF_8),
+                true);
+        IntStream.range(0, 100).forEach(i -> queue.inside(() -> queue.leader.publish(urgent, null, 0, false)));
+        resumeCommits();
+        assertThat(consumer.got)
+                .hasSize(110)
+                .startsWith("1:new")
+                .endsWith("110:9999")
+                .contains("101:9990");
     }
 
     @Test
