@@ -17,8 +17,10 @@ final class DeadLetterDrain {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** How long a deletion waits for a target that is down or full, or for a silent leader. */
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** How long it waits for the queue's own commit, which may take the removal of a dead mirror. */
-    private static final long COMMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How long it also waits for the queue's own commit, which may take the removal of a dead mirror. */
+    private static final long COMMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** The commit is stalled if the number of uncommitted dead letters has not fallen for this long. */
+    private static final long COMMIT_STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueHandle queue;
     private final SerialExecutor timers;
@@ -29,9 +31,8 @@ final class DeadLetterDrain {
     private long lastCount;
     private long lastProgressNanos;
     private long startNanos;
-
-    /** The number of uncommitted dead letters, as long as it has not fallen; -1 afterwards. */
-    private long uncommittedCount;
+    private long lastUncommittedCount;
+    private long lastCommitNanos;
 
     DeadLetterDrain(QueueHandle queue, SerialExecutor timers, NodeClock clock) {
         this.queue = queue;
@@ -43,6 +44,7 @@ final class DeadLetterDrain {
     CompletionStage<Long> start() {
         startNanos = clock.nanoTime();
         lastProgressNanos = startNanos;
+        lastCommitNanos = startNanos;
         poll();
         return remaining;
     }
@@ -61,10 +63,12 @@ final class DeadLetterDrain {
                 lastProgressNanos = now;
             }
             long uncommitted = statistics.uncommittedDeadLetters();
-            uncommittedCount = uncommittedCount >= 0 && uncommitted >= Math.max(1, uncommittedCount) ? uncommitted : -1;
-            if (uncommittedCount > 0 && now - startNanos < COMMIT_TIMEOUT_NANOS) {
+            if (uncommitted == 0 || uncommitted < lastUncommittedCount) {
+                lastCommitNanos = now;
+            } else if (now - lastCommitNanos >= COMMIT_STALL_NANOS && now - startNanos < COMMIT_TIMEOUT_NANOS) {
                 lastProgressNanos = now;
             }
+            lastUncommittedCount = uncommitted;
         }
         if (lowestCount == 0 || queue.isDeleted()) {
             remaining.complete(0L);
