@@ -273,7 +273,7 @@ class BrokenLineTest {
     private static final List<Line> SERVING_LINES = List.of(
             new Line(
                     "a fenced leader takes publishes", SERVING, "Reason.HANDOVER, Reason.FENCED", "Reason.HANDOVER", 2),
-            new Line("a fenced leader takes consumers", SERVING, "CONSUME(mask(Reason.FENCED, ", "CONSUME(mask(", 1),
+            new Line("a fenced leader takes consumers", SERVING, "CONSUME(mask(Reason.FENCED, ", "CONSUME(mask(", 16),
             new Line(
                     "a timeout lifts the fence", DELETER, "failure != null && !serving.has(Reason.CLOSED)", "false", 6),
             new Line(

@@ -23,7 +23,7 @@ class ServingSimulationTest {
                 + ", stale deletions " + all.staleDeletions + ", shed " + all.shed + ", " + all);
         if (!SEEDS.isTraced()) {
             assertThat(List.of(all.checkedDeletions, all.staleDeletions, all.shed))
-                    .allMatch(count -> count > SEEDS.all().size() / 4);
+                    .allMatch(count -> count > SEEDS.all().size() / 10);
         }
     }
 

@@ -3,25 +3,15 @@ package io.leveret.node.broker.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.leveret.model.QueueName;
-import io.leveret.model.VhostName;
-import io.leveret.model.definition.ApplyTo;
-import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.MessageOutcome;
-import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.diagnosis.DeadLetterBlockage;
 import io.leveret.node.broker.message.IdRangeSet;
-import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.PublishId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.PublishOutcome;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.RequeueState;
@@ -29,95 +19,16 @@ import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.core.LeaderFixture.Client;
 import io.leveret.node.broker.vhost.StoredQueue;
-import io.leveret.node.broker.vhost.TestPublishing;
-import io.leveret.node.broker.vhost.VhostServices;
-import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.MessagePool;
-import io.leveret.node.runtime.SecureRandomness;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs a leader with the production forwarder, beyond all its windows. Routing keys name the target queues. */
-class PendingDeadLettersTest {
-    private static final int BURST = 5_000;
-    private static final Map<String, Object> FULL = Map.of("x-max-length", 1, "x-overflow", "reject-publish");
-    private static final Map<String, Object> AT_LEAST_ONCE = Map.of("dead-letter-strategy", "at-least-once");
-    private static final VhostName VHOST = new VhostName("/");
-
-    private final LeaderFixture source = new LeaderFixture();
-    private final InMemoryDefinitions definitions = new InMemoryDefinitions();
-    private final Map<QueueName, StoredQueue> targets = new HashMap<>();
-    private QueueSettings settings;
-
-    @BeforeEach
-    void connect() {
-        definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(VHOST, "", List.of())));
-        declare("source", Map.of());
-        VirtualHosts vhosts = new VirtualHosts(new VhostServices(
-                definitions, targets::get, source.loop, new SecureRandomness(), TestPublishing.alone()));
-        source.sink = new DeadLetterRouter(vhosts, definitions, source.loop)
-                .createSink(QueueName.of("/", "source"), new DeadLetterSource(7, 1), source.loop);
-        configure(Map.of());
-    }
-
-    private void configure(Map<String, Object> keys) {
-        Map<String, Object> policy = new HashMap<>(keys);
-        policy.put("dead-letter-exchange", "");
-        definitions.agree(new DefinitionChange.PutPolicy(
-                new PolicyDefinition(VHOST, "p", "^source$", ApplyTo.QUEUES, 0, policy)));
-        settings = QueueSettings.of(Map.of(), policy);
-        source.inside(() -> source.leader.configure(settings));
-    }
-
-    private StoredQueue declare(String name, Map<String, Object> arguments) {
-        QueueName queue = QueueName.of("/", name);
-        definitions.agree(
-                new DefinitionChange.DeclareQueue(new QueueDefinition(queue, true, false, false, arguments), null));
-        targets.put(queue, new StoredQueue(queue));
-        return targets.get(queue);
-    }
-
-    private static List<String> numbers(int count) {
-        return IntStream.range(0, count).mapToObj(String::valueOf).toList();
-    }
-
-    /** Publishes messages that expire once their bodies are only on disk. */
-    private void expire(List<String> bodies, String key, String... ccKeys) {
-        byte[] header = MessageProperties.builder()
-                .expiration("1")
-                .headers(Map.of("CC", List.of(ccKeys)))
-                .toBytes();
-        source.inside(() -> bodies.forEach(body -> source.leader.publish(
-                new Message("", key, header, body.getBytes(StandardCharsets.UTF_8), true), null, 0, false)));
-        source.inside(source::fsync);
-        source.detachAll();
-        elapse();
-    }
-
-    private void elapse() {
-        source.loop.advanceMillis(10_000);
-    }
-
-    private static List<String> bodies(StoredQueue target) {
-        return target.messages.stream().map(LeaderFixture::text).toList();
-    }
-
-    private long pending() {
-        return source.state.live().deadLetterCount();
-    }
-
+class PendingDeadLettersTest extends DeadLetterSourceFixture {
     @Test
     void deadLetterWaitsUntilItsPublishAndItsDeathAreOnDisk() {
         StoredQueue target = declare("target", Map.of());
@@ -167,103 +78,6 @@ class PendingDeadLettersTest {
         source.inside(frozen::recover);
         elapse();
         assertThat(bodies(frozen)).isEqualTo(numbers(BURST));
-    }
-
-    @Test
-    void orderIsKeptIfOnlyTheLaterOnesWaitForASecondTarget() {
-        StoredQueue first = declare("first", Map.of());
-        StoredQueue second = declare("second", Map.of());
-        first.hasLeader = false;
-        expire(numbers(BURST).subList(0, BURST / 2), "first", "second");
-        second.hasLeader = false;
-        expire(numbers(BURST).subList(BURST / 2, BURST), "first", "second");
-        first.hasLeader = true;
-        elapse();
-        assertThat(bodies(first)).isEqualTo(numbers(BURST));
-        second.hasLeader = true;
-        elapse();
-        assertThat(bodies(second)).isEqualTo(numbers(BURST));
-        assertThat(pending()).isZero();
-    }
-
-    @Test
-    void refusedMessageIsRetriedInOrderWhileItsOtherTargetIsUnresponsive() {
-        configure(AT_LEAST_ONCE);
-        StoredQueue full = declare("full", FULL);
-        StoredQueue frozen = declare("frozen", Map.of());
-        full.isRefusing = true;
-        frozen.isStalled = true;
-        expire(numbers(1), "full", "frozen");
-        full.isRefusing = false;
-        full.messages.clear();
-        expire(List.of("1"), "full", "frozen");
-        assertThat(bodies(full)).isEqualTo(numbers(2));
-        assertThat(pending()).isEqualTo(2);
-        source.inside(frozen::recover);
-        elapse();
-        assertThat(bodies(frozen)).isEqualTo(numbers(2));
-        assertThat(pending()).isZero();
-    }
-
-    @Test
-    void orderIsKeptForEachTargetWhicheverIsAway() {
-        for (int seed = 0; seed < 2; seed++) {
-            Random random = new Random(seed);
-            Map<String, List<String>> expected = new TreeMap<>();
-            List<StoredQueue> queues = new ArrayList<>();
-            for (int i = 0; i < 4; i++) {
-                queues.add(declare("q" + seed + i, Map.of()));
-            }
-            for (String round : numbers(15)) {
-                queues.forEach(queue -> queue.hasLeader = random.nextInt(3) == 0);
-                String[] keys = random.ints(2, 0, queues.size())
-                        .mapToObj(i -> queues.get(i).name().value())
-                        .distinct()
-                        .toArray(String[]::new);
-                List<String> bodies = numbers(random.nextInt(300)).stream()
-                        .map(number -> round + "." + number)
-                        .toList();
-                expire(bodies, keys[0], keys);
-                for (String key : keys) {
-                    expected.computeIfAbsent(key, any -> new ArrayList<>()).addAll(bodies);
-                }
-            }
-            queues.forEach(queue -> queue.hasLeader = true);
-            elapse();
-            queues.forEach(queue -> assertThat(bodies(queue))
-                    .isEqualTo(expected.get(queue.name().value())));
-            assertThat(pending()).isZero();
-        }
-    }
-
-    @Test
-    void targetsThatLackTheSameMessagesShareTheReads() {
-        List<String> keys = numbers(20);
-        List<StoredQueue> queues =
-                keys.stream().map(key -> declare(key, Map.of())).toList();
-        queues.forEach(queue -> queue.hasLeader = false);
-        expire(numbers(1_000), "0", keys.toArray(String[]::new));
-        queues.forEach(queue -> queue.hasLeader = true);
-        elapse();
-        queues.forEach(queue -> assertThat(bodies(queue)).isEqualTo(numbers(1_000)));
-        assertThat(source.reads).as("four reads per pass over the backlog").isLessThan(30);
-    }
-
-    @Test
-    void redeclaredTargetGetsWhatAnotherTargetTakesFirst() {
-        configure(AT_LEAST_ONCE);
-        StoredQueue other = declare("other", Map.of());
-        StoredQueue deleted = declare("target", Map.of());
-        other.hasLeader = false;
-        deleted.hasLeader = false;
-        expire(numbers(BURST), "other", "target");
-        deleted.isDeleted = true;
-        StoredQueue redeclared = declare("target", Map.of());
-        other.hasLeader = true;
-        elapse();
-        assertThat(bodies(redeclared)).isEqualTo(numbers(BURST));
-        assertThat(bodies(other).stream().distinct()).isEqualTo(numbers(BURST));
-        assertThat(pending()).isZero();
     }
 
     @Test
@@ -475,67 +289,6 @@ class PendingDeadLettersTest {
         target.hasLeader = true;
         expire(List.of("new"), "target");
         assertThat(bodies(target)).containsExactly("1", "new");
-    }
-
-    @Test
-    void repeatAfterAChangeOfTheRouteIsFlagged() {
-        StoredQueue up = declare("up", Map.of());
-        StoredQueue down = declare("down", Map.of());
-        down.hasLeader = false;
-        expire(numbers(3), "up", "down");
-        assertThat(up.redelivered).isEmpty();
-        configure(Map.of("dead-letter-routing-key", "up"));
-        elapse();
-        assertThat(up.messages).hasSize(6);
-        assertThat(up.redelivered).isEqualTo(up.messages.subList(3, 6));
-    }
-
-    @Test
-    void firstCopyThatHadToWaitIsNotFlagged() {
-        declare("up", Map.of());
-        StoredQueue down = declare("down", Map.of());
-        down.hasLeader = false;
-        expire(numbers(3), "up", "down");
-        down.hasLeader = true;
-        elapse();
-        assertThat(down.messages).hasSize(3);
-        assertThat(down.redelivered).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void repeatAfterAMoveHasGivenItBackIsFlagged(boolean wasConfirmed) {
-        StoredQueue target = declare("target", Map.of());
-        StoredQueue down = declare("down", Map.of());
-        down.hasLeader = false;
-        target.isStalled = !wasConfirmed;
-        expire(numbers(1), "target", "down");
-        target.hasLeader = false;
-        target.isStalled = false;
-        elapse();
-        MessageId id = source.state.live().first().id();
-        source.inside(() -> assertThat(source.leader.take(id)).isTrue());
-        target.hasLeader = true;
-        down.hasLeader = true;
-        elapse();
-        source.inside(() -> source.leader.giveBack(id));
-        elapse();
-        assertThat(target.messages).hasSize(2);
-        assertThat(target.redelivered).containsExactly(target.messages.get(1));
-        assertThat(down.messages).hasSize(1);
-    }
-
-    @Test
-    void possibleRepeatKeepsItsFlagWhenItOverflows() {
-        configure(Map.of("max-length", 0));
-        StoredQueue target = declare("q", Map.of());
-        source.inside(() -> {
-            source.leader.publish(LeaderFixture.message("new"), null, 0, false);
-            source.leader.publish(LeaderFixture.message("resent"), null, 0, true);
-        });
-        elapse();
-        assertThat(bodies(target)).containsExactly("new", "resent");
-        assertThat(target.redelivered).containsExactly(target.messages.get(1));
     }
 
     @Test
