@@ -307,7 +307,8 @@ class JournalReleaseTest {
             @Override
             public void onReclaimRequest(ReclaimRequest request) {
                 count = Arrays.stream(positions).filter(request::covers).count();
-                request.respond(() -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
+                request.respond(
+                        () -> Arrays.stream(positions).filter(request::covers).toArray(), sink -> {});
             }
 
             @Override
@@ -317,7 +318,9 @@ class JournalReleaseTest {
         });
         onDisk.settleDown();
         onDisk.journal.close();
-        assertThat(bytesPerRecord).singleElement(InstanceOfAssertFactories.DOUBLE).isLessThan(10);
+        assertThat(bytesPerRecord)
+                .singleElement(InstanceOfAssertFactories.DOUBLE)
+                .isLessThan(10);
     }
 
     @Test

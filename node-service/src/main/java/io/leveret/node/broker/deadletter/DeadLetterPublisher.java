@@ -306,7 +306,7 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             TargetQueue target = target(queue);
             attempt.awaited.remove(target);
             if (outcome.isConfirmed()) {
-                target.onCompleted();
+                target.onConfirmed();
             } else {
                 onRefused(attempt, target, outcome, route.message().body().length);
             }

@@ -20,7 +20,7 @@ final class SendHistory {
         sent.add(id);
     }
 
-    /** Even if the target is full, its former leader may have got the same publish, and delivered it. */
+    /** Records that the next copy must be flagged. Even if the target is full, its former leader may have got the same publish, and delivered it. */
     void onUnconfirmed(MessageId id) {
         resent.add(id);
     }

@@ -76,6 +76,11 @@ final class TargetQueue {
         inFlightCount++;
     }
 
+    void onConfirmed() {
+        statistics = null;
+        onCompleted();
+    }
+
     void onCompleted() {
         inFlightCount--;
         if (!isBackingOff) {

@@ -119,6 +119,50 @@ class DeadLetterClusterTest {
     }
 
     @Test
+    void resendOfARefusedPublishIsFlaggedAlthoughTheQueueHasDrained() {
+        cluster.declare("target", "b");
+        Map<String, Object> arguments = Map.of(
+                "x-max-length",
+                1,
+                "x-message-ttl",
+                300,
+                "x-overflow",
+                "reject-publish-dlx",
+                "x-dead-letter-exchange",
+                "",
+                "x-dead-letter-routing-key",
+                "target");
+        cluster.declare("source", true, arguments, "b");
+        TestSubscriber consumer = cluster.node("b").subscriber("target", 0).start(0);
+        cluster.node("b").queue("source");
+        QueuePlacement placement = cluster.placement("source");
+        LocalReplica replica =
+                await().until(() -> cluster.node("b").replicas.replica(placement.incarnation()), Objects::nonNull);
+        statistics("source");
+        ChannelKey channel = new ChannelKey(99, 1, 1);
+        long epoch = placement.epoch();
+        Message refused = ClusterFixture.message("refused", true);
+        replica.executor()
+                .execute(() -> List.of(
+                                new OriginMessage.Open(channel, epoch, 1, 0, 0),
+                                new OriginMessage.Publish(
+                                        channel, epoch, 1, 1, 1, 0, ClusterFixture.message("first", true), false),
+                                new OriginMessage.Publish(channel, epoch, 1, 2, 1, 0, refused, false))
+                        .forEach(replica::onOriginMessage));
+        await().until(() -> consumer.deliveries.size() == 2);
+
+        replica.executor()
+                .execute(() -> List.of(
+                                new OriginMessage.Open(channel, epoch, 2, 0, 0),
+                                new OriginMessage.Publish(channel, epoch, 2, 2, 2, epoch, refused, false))
+                        .forEach(replica::onOriginMessage));
+        await().until(() -> consumer.deliveries.size() == 3);
+        assertThat(consumer.deliveries)
+                .map(TestSubscriber.Delivery::isRedelivered)
+                .containsExactly(false, false, true);
+    }
+
+    @Test
     void deadLetterThatFitsDoesNotOvertakeARefusedOne() {
         enableReasons(true);
         cluster.declare("target", true, Map.of("x-max-length-bytes", 10, "x-overflow", "reject-publish"), "b");

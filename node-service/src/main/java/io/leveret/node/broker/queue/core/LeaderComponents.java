@@ -7,7 +7,7 @@ import java.util.function.IntSupplier;
 
 /** Wires the components that a {@link QueueLeader} shares with its {@link DeliveryLoop}. Owned by the queue's executor. */
 final class LeaderComponents {
-    final QueueCounters counters = new QueueCounters();
+    final QueueCounters counters;
     final MessageLedger ledger;
     final ReadySet readySet;
     final ReadAhead readAhead;
@@ -29,6 +29,7 @@ final class LeaderComponents {
         SerialExecutor executor = deps.executor();
         LiveMessages live = deps.state().live();
         MessageId lastInherited = deps.inheritance().lastId();
+        counters = new QueueCounters(deps.state());
         readySet = new ReadySet(live, lastInherited, deps.inheritance().deliveredIds());
         readAhead = new ReadAhead(executor, deps.limits(), live, deps.reader(), deps.memory(), scheduleTurn);
         ledger = new MessageLedger(deps, settings);

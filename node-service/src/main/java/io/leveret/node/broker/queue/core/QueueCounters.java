@@ -14,13 +14,18 @@ final class QueueCounters {
     long acked;
     long redelivered;
 
+    private final QueueState state;
+
+    QueueCounters(QueueState state) {
+        this.state = state;
+    }
+
     QueueStatistics toStatistics(
             QueueCounts counts,
-            QueueState state,
             long lastUsedMillis,
+            long uncommittedDeadLetters,
             ConsumerRegistry consumers,
             QueueStatistics.Retries retries,
-            long uncommittedDeadLetters,
             QueueStatistics.Observation observation) {
         LiveMessages live = state.live();
         LiveMessage oldest = live.first();

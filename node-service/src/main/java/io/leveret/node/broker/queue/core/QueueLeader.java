@@ -192,11 +192,6 @@ public final class QueueLeader {
         return origin == null ? null : id;
     }
 
-    /** Whether {@link #publish} would refuse the message and store it as a dead letter, unless it can make room. */
-    public boolean wouldDeadLetter(Message message) {
-        return settings.isDeadLetteringRefused() && !remover.fits(message, 0);
-    }
-
     /** Whether a refused publish takes memory, as a dead letter. */
     public boolean storesRefusedPublishes() {
         return settings.isDeadLetteringRefused();
@@ -484,11 +479,10 @@ public final class QueueLeader {
         QueueCounts counts = flushAndCount();
         return components.counters.toStatistics(
                 counts,
-                state,
                 loop.lastTurnMillis(),
+                deadLetters.uncommittedCount(),
                 consumers,
                 components.retries.statistics(),
-                deadLetters.uncommittedCount(),
                 observation());
     }
 

@@ -42,8 +42,8 @@ public interface LeaderOutput extends ReplicaOutput {
         return PublishOutcome.UNKNOWN;
     }
 
-    /** Whether the queue is too full for the message, and turns what it rejects into dead letters. */
-    default boolean wouldDeadLetter(Message message) {
+    /** Whether the queue turns the publishes that it refuses into dead letters. */
+    default boolean storesRefusedPublishes() {
         return false;
     }
 

@@ -98,9 +98,9 @@ final class PublishDeduplicator {
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();
         boolean skipCheck = plannedSinceEpoch < log.epoch() && !rules.isEnabled(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
-        // A rejected publish has no deduplication entry, although it may have become a dead letter.
-        boolean isResent = firstEpoch != 0
-                && ((firstEpoch < plannedSinceEpoch && !skipCheck) || output.wouldDeadLetter(publish.message()));
+        // A refused publish has no deduplication entry, although it may have become a dead letter.
+        boolean isResent =
+                firstEpoch != 0 && ((firstEpoch < plannedSinceEpoch && !skipCheck) || output.storesRefusedPublishes());
         MessageId id = enqueue(publish.message().withPublishId(publishId), publishId, publish.floor(), isResent);
         if (id != null
                 && firstEpoch != 0

@@ -408,8 +408,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public boolean wouldDeadLetter(Message message) {
-        return queue.wouldDeadLetter(message);
+    public boolean storesRefusedPublishes() {
+        return queue.storesRefusedPublishes();
     }
 
     @Override
