@@ -329,8 +329,8 @@ class BrokenLineTest {
             new Line(
                     "a merge at the passive side goes unnoticed",
                     CORE + "copy/QueueCopySink.java",
-                    "isInvalid |= !isApplying &&",
-                    "isInvalid |= false &&",
+                    "isInvalid |= !isApplying",
+                    "isInvalid |= false",
                     201),
             new Line(
                     "a merged message is not sent",
