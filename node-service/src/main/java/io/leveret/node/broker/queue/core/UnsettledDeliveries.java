@@ -2,23 +2,39 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.LongRows;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the unsettled delivery numbers of one subscription to message ids, in rows sorted by number. Most deliveries are
- * settled in order. Entries settled out of order are removed once they are the majority. A subscription may hold a whole
- * backlog, as a move does with the messages that it skips, and then needs about 4 bytes per delivery.
+ * Maps the unsettled delivery numbers of one subscription to message ids, in three parallel arrays sorted by number.
+ * Most deliveries are settled in order. Entries settled out of order are removed when the arrays fill up, so the arrays
+ * only grow when more than half of the entries are unsettled.
+ *
+ * <p>A move holds every message that it skips, which may be a whole backlog. So when the largest arrays fill up, their
+ * entries are packed into about 4 bytes each, and get negative slots. Packed entries are slow to settle out of order.
  */
 public final class UnsettledDeliveries {
+    private static final int INITIAL_CAPACITY = 2;
+    private static final int MAX_RETAINED_CAPACITY = 1024;
+    /** Twice the unacked deliveries that a client's channel may have, so that those are never packed. */
+    private static final int MAX_CAPACITY = 1 << 21;
+    /** Marks a settled entry in {@link #indexes}. Real message indexes start at 1. */
+    private static final long SETTLED = 0;
+
     private static final int NUMBER = 0;
     private static final int EPOCH = 1;
     private static final int INDEX = 2;
     private static final int COLUMNS = 3;
 
-    private static final int MAX_RETAINED_CAPACITY = 1024;
-    /** The index of a settled entry. Real message indexes start at 1. */
-    private static final long SETTLED = 0;
+    /** The entries before slot 0. */
+    private @Nullable LongRows packed;
 
-    private LongRows rows = new LongRows(COLUMNS);
+    private long[] numbers = new long[INITIAL_CAPACITY];
+    private long[] epochs = new long[INITIAL_CAPACITY];
+    private long[] indexes = new long[INITIAL_CAPACITY];
+    private int head;
+    private int end;
     private int count;
 
     public int count() {
@@ -27,33 +43,33 @@ public final class UnsettledDeliveries {
 
     /** Adds a delivery, whose number must be higher than all previous ones. */
     public void add(long number, long epoch, long index) {
-        if (end() > 2 * count) {
-            removeSettled();
+        if (end == numbers.length) {
+            compactOrGrow();
         }
-        rows.insert(end());
-        set(end() - 1, number, epoch, index);
+        if (end >= 0) {
+            numbers[end] = number;
+            epochs[end] = epoch;
+            indexes[end] = index;
+        } else {
+            setPacked(end, number, epoch, index);
+        }
+        end++;
         count++;
-    }
-
-    private void set(int slot, long number, long epoch, long index) {
-        rows.set(slot, NUMBER, number);
-        rows.set(slot, EPOCH, epoch);
-        rows.set(slot, INDEX, index);
     }
 
     /** Returns the first slot, settled or not, with at least this number, or {@link #end()} if there is none. */
     int slotOf(long number) {
-        if (end() == 0 || number <= number(0)) {
-            return 0;
+        if (head == end || number <= number(head)) {
+            return head;
         }
-        long guess = number - number(0);
-        if (guess < end() && number((int) guess) == number) {
+        long guess = head + (number - number(head));
+        if (guess < end && number((int) guess) == number) {
             return (int) guess;
         }
-        int low = 0;
-        int high = end();
+        int low = head;
+        int high = end;
         while (low < high) {
-            int middle = (low + high) >>> 1;
+            int middle = (low + high) >> 1;
             if (number(middle) < number) {
                 low = middle + 1;
             } else {
@@ -65,11 +81,11 @@ public final class UnsettledDeliveries {
 
     /** Returns the slot after the last entry. */
     int end() {
-        return rows.size();
+        return end;
     }
 
     long number(int slot) {
-        return rows.get(slot, NUMBER);
+        return slot >= 0 ? numbers[slot] : getPacked(slot, NUMBER);
     }
 
     boolean isUnsettled(int slot) {
@@ -77,45 +93,97 @@ public final class UnsettledDeliveries {
     }
 
     long epoch(int slot) {
-        return rows.get(slot, EPOCH);
+        return slot >= 0 ? epochs[slot] : getPacked(slot, EPOCH);
     }
 
     long index(int slot) {
-        return rows.get(slot, INDEX);
+        return slot >= 0 ? indexes[slot] : getPacked(slot, INDEX);
+    }
+
+    private long getPacked(int slot, int column) {
+        LongRows rows = Objects.requireNonNull(packed);
+        return rows.get(rows.size() + slot, column);
+    }
+
+    private void setPacked(int slot, long number, long epoch, long index) {
+        LongRows rows = Objects.requireNonNull(packed);
+        rows.set(rows.size() + slot, NUMBER, number);
+        rows.set(rows.size() + slot, EPOCH, epoch);
+        rows.set(rows.size() + slot, INDEX, index);
     }
 
     /** Marks an entry as settled. Slots remain valid until {@link #trim} is called. */
     void settle(int slot) {
-        rows.set(slot, INDEX, SETTLED);
+        if (slot >= 0) {
+            indexes[slot] = SETTLED;
+        } else {
+            setPacked(slot, number(slot), epoch(slot), SETTLED);
+        }
         count--;
     }
 
     /** Discards the settled entries at the front. Must be called after a series of {@link #settle} calls. */
     void trim() {
-        if (count == 0 && capacity() > MAX_RETAINED_CAPACITY) {
-            rows = new LongRows(COLUMNS);
+        if (count == 0) {
+            head = 0;
+            end = 0;
+            packed = null;
+            if (numbers.length > MAX_RETAINED_CAPACITY) {
+                resize(INITIAL_CAPACITY);
+            }
+            return;
         }
-        int first = 0;
-        while (first < end() && !isUnsettled(first)) {
-            first++;
+        while (index(head) == SETTLED) {
+            head++;
         }
-        rows.remove(0, first);
     }
 
-    private void removeSettled() {
+    private void compactOrGrow() {
         int writeSlot = 0;
-        for (int slot = 0; slot < end(); slot++) {
-            if (isUnsettled(slot)) {
-                set(writeSlot++, number(slot), epoch(slot), index(slot));
+        for (int slot = Math.max(head, 0); slot < end; slot++) {
+            if (indexes[slot] != SETTLED) {
+                numbers[writeSlot] = numbers[slot];
+                epochs[writeSlot] = epochs[slot];
+                indexes[writeSlot] = indexes[slot];
+                writeSlot++;
             }
         }
-        rows.remove(writeSlot, end());
+        if (head >= 0) {
+            head = 0;
+            packed = null;
+        }
+        end = writeSlot;
+        if (end > MAX_CAPACITY / 2) {
+            pack();
+        } else if (end > numbers.length / 2) {
+            resize(2 * numbers.length);
+        }
+    }
+
+    /** Moves all entries from the arrays to {@link #packed}. */
+    private void pack() {
+        if (packed == null) {
+            packed = new LongRows(COLUMNS);
+        }
+        for (int slot = 0; slot < end; slot++) {
+            packed.insert(packed.size());
+            setPacked(-1, numbers[slot], epochs[slot], indexes[slot]);
+        }
+        head -= end;
+        end = 0;
+        resize(INITIAL_CAPACITY);
+    }
+
+    private void resize(int length) {
+        numbers = Arrays.copyOf(numbers, length);
+        epochs = Arrays.copyOf(epochs, length);
+        indexes = Arrays.copyOf(indexes, length);
     }
 
     /** Adds the ids of the unsettled entries in from..to to the builder, and returns their number. */
     public int collectIds(long from, long to, IdRangeSetBuilder builder) {
         int idCount = 0;
-        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+        for (int slot = slotOf(from); slot < end && number(slot) <= to; slot++) {
             if (isUnsettled(slot)) {
                 builder.add(epoch(slot), index(slot));
                 idCount++;
@@ -131,7 +199,7 @@ public final class UnsettledDeliveries {
 
     /** Visits the unsettled entries in from..to. */
     public void forEach(long from, long to, Visitor visitor) {
-        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+        for (int slot = slotOf(from); slot < end && number(slot) <= to; slot++) {
             if (isUnsettled(slot)) {
                 visitor.visit(number(slot), epoch(slot), index(slot));
             }
@@ -140,7 +208,7 @@ public final class UnsettledDeliveries {
 
     /** Removes the deliveries whose numbers are between {@code from} and {@code to}, inclusive. */
     public void settle(long from, long to) {
-        for (int slot = slotOf(from); slot < end() && number(slot) <= to; slot++) {
+        for (int slot = slotOf(from); slot < end && number(slot) <= to; slot++) {
             if (isUnsettled(slot)) {
                 settle(slot);
             }
@@ -150,18 +218,16 @@ public final class UnsettledDeliveries {
 
     /** Removes the deliveries above a number, so that their numbers may be added again. */
     public void removeAfter(long number) {
-        int first = number == Long.MAX_VALUE ? end() : slotOf(number + 1);
-        for (int slot = first; slot < end(); slot++) {
-            count -= isUnsettled(slot) ? 1 : 0;
+        while (end > head && number(end - 1) > number) {
+            count -= index(--end) == SETTLED ? 0 : 1;
         }
-        rows.remove(first, end());
         trim();
     }
 
-    /** Returns a copy with at most so many deliveries. */
+    /** Returns a copy with at most {@code maxCount} deliveries. */
     public UnsettledDeliveries copyOldest(int maxCount) {
         UnsettledDeliveries copy = new UnsettledDeliveries();
-        for (int slot = 0; slot < end() && copy.count < maxCount; slot++) {
+        for (int slot = head; slot < end && copy.count < maxCount; slot++) {
             if (isUnsettled(slot)) {
                 copy.add(number(slot), epoch(slot), index(slot));
             }
@@ -169,8 +235,8 @@ public final class UnsettledDeliveries {
         return copy;
     }
 
-    /** Returns the number of entries for which memory is allocated, including the settled ones. */
+    /** Returns the length of the arrays, which includes settled entries and determines the memory use. */
     int capacity() {
-        return rows.capacity();
+        return numbers.length;
     }
 }

@@ -60,21 +60,41 @@ class UnsettledDeliveriesTest {
     }
 
     @Test
-    void aWholeBacklogTakesAFewBytesPerDelivery() {
-        int count = 1_000_000;
+    void aBacklogThatExceedsAChannelsLimitIsPacked() {
+        int count = 5_000_000;
         LiveHeap heap = new LiveHeap();
         UnsettledDeliveries deliveries = new UnsettledDeliveries();
         for (long number = 1; number <= count; number++) {
             deliveries.add(number, 7, 3 * number);
         }
-        assertThat(heap.bytesPer(count)).isLessThan(6);
+        assertThat(heap.bytesPer(count)).isLessThan(10);
 
         deliveries.settle(10, count - 10);
         deliveries.add(count + 1, 8, 1);
         deliveries.removeAfter(count - 8);
-        deliveries.settle(1, 8);
+        deliveries.settle(1, 7);
+        assertThat(deliveries.count()).isEqualTo(4);
+        deliveries.removeAfter(8);
+        deliveries.add(9, 8, 2);
+        deliveries.add(12, 8, 4);
+        assertThat(deliveries.number(deliveries.slotOf(10))).isEqualTo(12);
         IdRangeSetBuilder ids = new IdRangeSetBuilder();
         assertThat(deliveries.collectIds(1, Long.MAX_VALUE, ids)).isEqualTo(deliveries.count());
-        assertThat(ids.build()).hasToString("[7/27 7/2999973 7/2999976]");
+        assertThat(ids.build()).hasToString("[7/24 8/2 8/4]");
+    }
+
+    /** Packed entries have negative slots, and settling them out of order is a hundred times slower. */
+    @Test
+    void theDeliveriesOfAChannelWithoutPrefetchAreNeverPacked() {
+        int maxUnacked = 1 << 20;
+        UnsettledDeliveries deliveries = new UnsettledDeliveries();
+        for (long number = 1; number <= 5L * maxUnacked; number++) {
+            if (number > maxUnacked) {
+                deliveries.settle(number - 1, number - 1);
+            }
+            deliveries.add(number, 7, number);
+        }
+        assertThat(deliveries.count()).isEqualTo(maxUnacked);
+        assertThat(deliveries.slotOf(1)).isZero();
     }
 }
