@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * the queue. Deterministic. Owned by the queue's executor.
  */
 public final class RemovedMessages {
-    /** Most events remove so few messages that an object for each is cheaper than a chunk. */
+    /**
+     * Most events remove so few messages that an object for each is cheaper than a chunk. Each takes about 92 bytes
+     * instead of 17, while every queue may have a {@link RemovalWindow} of them, and a thousand events in recovery.
+     */
     private static final int MAX_LISTED = 32;
 
     private final List<LiveMessage> listed = new ArrayList<>(2);
@@ -89,6 +92,16 @@ public final class RemovedMessages {
             }
         }
         return false;
+    }
+
+    /** Frees the content of a message, if it is present. */
+    public void detach(MessageId id) {
+        long location = chunks == null ? ChunkList.NOT_FOUND : chunks.locate(id.epoch(), id.index());
+        if (location != ChunkList.NOT_FOUND) {
+            chunks().chunk(location).detach(ChunkList.slot(location));
+        } else {
+            listed.replaceAll(entry -> entry.id().equals(id) ? entry.detachedAt(entry.position()) : entry);
+        }
     }
 
     /** Takes a copy-on-write snapshot, in time proportional to the number of chunks. */

@@ -71,8 +71,11 @@ public final class ReplicaRecovery {
         LiveMessages live = state.queue().live();
         if (live.setPosition(copy.id(), position)) {
             live.detach(copy.id());
-        } else {
-            TailEvent.updateBackfilledPosition(state.tail(), copy.id(), position);
+            return;
+        }
+        TailEvent settle = TailEvent.updateBackfilledPosition(state.tail(), copy.id(), position);
+        if (settle != null) {
+            settle.removed().detach(copy.id());
         }
     }
 

@@ -45,7 +45,7 @@ public final class TailEvent {
         this.event = event;
     }
 
-    /** Returns the messages that the event removed. Only their positions may be changed. */
+    /** Returns the messages that the event removed. Callers may update them, but not add any. */
     public RemovedMessages removed() {
         return removed;
     }
@@ -73,13 +73,18 @@ public final class TailEvent {
         return true;
     }
 
-    /** Sets the journal position of a message that was passed to {@link #attachBackfilled}, for use by an undo. */
-    public static void updateBackfilledPosition(Deque<TailEvent> tail, MessageId id, long position) {
+    /**
+     * Sets the journal position of a message that was passed to {@link #attachBackfilled}, for use by an undo. Returns
+     * the event that retains the message, or null if there is none.
+     */
+    public static @Nullable TailEvent updateBackfilledPosition(Deque<TailEvent> tail, MessageId id, long position) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
-            if (newestFirst.next().removed.setPosition(id, position)) {
-                return;
+            TailEvent event = newestFirst.next();
+            if (event.removed.setPosition(id, position)) {
+                return event;
             }
         }
+        return null;
     }
 
     /** Removes the dedupe entries that become obsolete when this event is committed. */

@@ -89,6 +89,23 @@ class BacklogMemoryTest {
         assertUndone(state);
     }
 
+    @Test
+    void recoveryKeepsNoBodiesOfMessagesThatWereSettledBeforeTheirBackfill() {
+        IdRangeSet ids = IdRangeSet.range(1, 1, BATCH);
+        QueueEvent.Settled acks = new QueueEvent.Settled(ids, QueueEvent.Reason.ACKED);
+        ReplicaRecovery.apply(state, new ReplicaRecord.Queued(new MessageId(1, BATCH + 1), acks), 0);
+        for (int position = BATCH; position > 0; position--) {
+            MessageCopy copy = new MessageCopy(new MessageId(1, position), MESSAGE, null, false, 0, LiveMessage.NEVER);
+            ReplicaRecovery.apply(state, new ReplicaRecord.Backfilled(copy), position);
+        }
+        state.truncate(state.baseEnd(), entry -> {});
+        assertThat(live.ids()).isEqualTo(ids);
+        live.forEach(entry -> {
+            assertThat(entry.position()).isEqualTo(entry.id().index());
+            assertThat(entry.message()).isNull();
+        });
+    }
+
     /** A slow consumer's acks lie between the publishes, so each message needs a range of its own. */
     @Test
     void theIdsThatAMirrorLacksTakeAFewBytesEach() {
