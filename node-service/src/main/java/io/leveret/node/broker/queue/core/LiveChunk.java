@@ -44,7 +44,7 @@ final class LiveChunk {
     /** Whether a {@link ChunkSnapshot} shares the arrays, so that they must be copied before the next write. */
     private boolean isShared;
 
-    /** The same for {@link #flags} alone, so that marking or removing a backlog does not duplicate all of it. */
+    /** Whether {@link #flags} is still shared. It is copied separately, since marking or removing writes only flags. */
     private boolean areFlagsShared;
     /** Lower and upper bounds on the journal positions of the messages. */
     private long lowestPosition = Long.MAX_VALUE;

@@ -184,7 +184,7 @@ public final class LiveMessages {
         return ids(from, to, Integer.MAX_VALUE);
     }
 
-    /** Like {@link #ids(MessageId, MessageId)}, but stops at the first id that exceeds so many ranges, and includes it. */
+    /** Like {@link #ids(MessageId, MessageId)}, but ends with the first id that needs more than {@code maxRanges} ranges. */
     public IdRangeSet ids(MessageId from, MessageId to, int maxRanges) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();

@@ -10,7 +10,7 @@ public final class LiveSnapshot {
     private final List<LiveMessage> listed;
     private final LiveChunk.ChunkSnapshot[] chunks;
 
-    /** @param listed further messages, which precede those of the chunks */
+    /** @param listed further messages, which are visited before those of the chunks */
     LiveSnapshot(List<LiveMessage> listed, ChunkList list) {
         this.listed =
                 listed.stream().map(entry -> entry.detachedAt(entry.position())).toList();
@@ -20,7 +20,7 @@ public final class LiveSnapshot {
         }
     }
 
-    /** Visits all messages in id order. */
+    /** Visits all messages. Those of a queue are in id order, but {@link RemovedMessages} may be in any order. */
     public void forEach(Consumer<LiveMessage> visitor) {
         listed.forEach(visitor);
         for (LiveChunk.ChunkSnapshot snapshot : chunks) {

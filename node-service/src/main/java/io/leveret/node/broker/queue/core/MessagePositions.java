@@ -29,7 +29,7 @@ public final class MessagePositions {
         return count;
     }
 
-    /** Returns the id of the message that has so many before it, or null if the queue is shorter. */
+    /** Returns the id of the message that has {@code position} messages before it, or null if the queue is shorter. */
     public static @Nullable MessageId idAt(LiveMessages live, long position) {
         long remaining = position;
         MessageCursor cursor = new MessageCursor();

@@ -77,7 +77,7 @@ final class ReadySet {
         return live.chunkAt(first).hasFlag(first.slot, LiveMessage.PERSISTENT);
     }
 
-    /** Returns the last of so many ready messages in id order, from the first one on, or null if there are fewer. */
+    /** Returns the last of the first {@code count} ready messages in id order, or null if there are fewer. */
     @Nullable
     MessageId lookAhead(int count) {
         MessageCursor cursor = new MessageCursor();
@@ -198,8 +198,9 @@ final class ReadySet {
     }
 
     /**
-     * Returns the ids of all ready and retrying messages, and of no other message in the queue. After so many ranges,
-     * a range includes the unused ids between its messages, so that only unacked messages make the set longer.
+     * Returns the ids of all ready and retrying messages, and of no other message in the queue. After
+     * {@code maxExactRanges} ranges, a range includes the unused ids between its messages, so that only unacked messages
+     * make the set longer.
      */
     IdRangeSet queuedIds(int maxExactRanges) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();

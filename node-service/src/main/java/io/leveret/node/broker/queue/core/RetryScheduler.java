@@ -165,8 +165,8 @@ final class RetryScheduler {
     }
 
     /**
-     * Releases up to so many messages that are due at the time of the first entry, and moves the entry to its block's
-     * next retry. Returns the number of released messages.
+     * Releases up to {@code maxCount} messages that are due at the time of the first entry, and moves the entry to its
+     * block's next retry. Returns the number of released messages.
      */
     private int advanceFirst(int maxCount) {
         long dueAtMillis = schedule.firstDueAtMillis();
