@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * large array. Not thread-safe, but any number of threads may read a list that no longer changes.
  */
 public final class LongRows {
-    /** Maximum number of rows in one array. */
+    /** The number of rows above which {@link #insert} turns an array into pages. */
     static final int MAX_FLAT_ROWS = 8192;
 
     /** Shared, because most lists stay empty. */
@@ -68,7 +68,7 @@ public final class LongRows {
 
     /** Inserts a row, whose values the caller must set. */
     public void insert(int row) {
-        if (pages == null && size == MAX_FLAT_ROWS) {
+        if (pages == null && size >= MAX_FLAT_ROWS) {
             pages = new RowPages(width);
             for (int source = 0; source < size; source++) {
                 pages.insert(source);
@@ -79,14 +79,24 @@ public final class LongRows {
             values = NO_VALUES;
             head = 0;
         }
+        insertWithoutPaging(row);
+    }
+
+    /** Like {@link #insert}, but never turns an array into pages. For rows that are bounded and soon removed. */
+    public void insertWithoutPaging(int row) {
         if (pages != null) {
             pages.insert(row);
         } else {
             ensureSpaceForRow();
-            int offset = head + row * width;
-            System.arraycopy(values, offset, values, offset + width, (size - row) * width);
+            move(row, row + 1, size - row);
         }
         size++;
+    }
+
+    private void move(int fromRow, int toRow, int count) {
+        if (count > 0) {
+            System.arraycopy(values, head + fromRow * width, values, head + toRow * width, count * width);
+        }
     }
 
     private void ensureSpaceForRow() {
@@ -101,16 +111,15 @@ public final class LongRows {
 
     /** Removes the rows from {@code from} (inclusive) to {@code until} (exclusive). Shifts the shorter side. */
     public void remove(int from, int until) {
-        int length = (until - from) * width;
-        if (length == 0) {
+        if (from == until) {
             return;
         } else if (pages != null) {
             pages.remove(from, until);
         } else if (from < size - until) {
-            System.arraycopy(values, head, values, head + length, from * width);
-            head += length;
+            move(0, until - from, from);
+            head += (until - from) * width;
         } else {
-            System.arraycopy(values, head + until * width, values, head + from * width, (size - until) * width);
+            move(until, from, size - until);
         }
         size -= until - from;
         if (pages != null && size <= MAX_FLAT_ROWS / 4) {

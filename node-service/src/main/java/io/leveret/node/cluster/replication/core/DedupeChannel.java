@@ -40,6 +40,17 @@ final class DedupeChannel {
         return rows.size();
     }
 
+    /** Like {@link #put}, but faster for a new publish, whose entry is removed soon after its confirm. */
+    void putUnconfirmed(long number, long epoch, long index) {
+        int row = count();
+        if (row == 0 || number(row - 1) < number) {
+            rows.insertWithoutPaging(row);
+            set(row, number, epoch, index);
+        } else {
+            put(number, epoch, index);
+        }
+    }
+
     /** Adds an entry, or replaces the id if the number is already present. */
     void put(long number, long epoch, long index) {
         int row = count() == 0 || number(count() - 1) < number ? -1 - count() : binarySearch(number);

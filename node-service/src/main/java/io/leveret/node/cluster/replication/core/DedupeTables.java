@@ -215,7 +215,7 @@ public final class DedupeTables {
     long accept(PublishId publishId, long epoch, long index) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         long previousHighest = channel.count() == 0 && channel.highestNumber == 0 ? -1 : channel.highestNumber;
-        channel.put(publishId.number(), epoch, index);
+        channel.putUnconfirmed(publishId.number(), epoch, index);
         channel.highestNumber = Math.max(previousHighest, publishId.number());
         return previousHighest;
     }
