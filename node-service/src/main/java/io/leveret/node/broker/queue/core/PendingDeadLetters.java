@@ -51,6 +51,9 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     private MessageId nextFloorEvent = MessageId.ZERO;
 
+    /** Whether an abandoned replica may bring back old messages, which targets may already have as dead letters. */
+    private boolean isMergePossible;
+
     /** Dead letters whose removal from this queue becomes final when the given log event is committed. */
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
 
@@ -73,6 +76,10 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     void configure(QueueSettings newSettings) {
         settings = newSettings;
+    }
+
+    void setMergePossible(boolean isPossible) {
+        isMergePossible = isPossible;
     }
 
     /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
@@ -306,7 +313,8 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     /**
      * Advances {@link #floor} towards the oldest message in the queue. A new value takes effect only when the current
-     * end of the log is committed, because until then a removal may be undone.
+     * end of the log is committed, because until then a removal may be undone. A merge adds messages before the
+     * oldest one, so the floor waits for it.
      */
     private void advanceFloor(MessageId commitPoint, MessageId logEnd) {
         MessageId next = nextFloor;
@@ -314,7 +322,7 @@ final class PendingDeadLetters implements DeadLetterStore {
             floor = next;
             next = null;
         }
-        if (next == null) {
+        if (next == null && !isMergePossible) {
             LiveMessage oldest = live.first();
             nextFloor = oldest == null ? new MessageId(logEnd.epoch(), logEnd.index() + 1) : oldest.id();
             nextFloorEvent = logEnd;

@@ -359,6 +359,11 @@ public final class QueueLeader {
 
     // Operations on the whole queue.
 
+    /** Sets whether an abandoned replica may still bring back messages with old ids. */
+    public void setMergePossible(boolean isPossible) {
+        deadLetters.setMergePossible(isPossible);
+    }
+
     /** Called with the last events that all in-sync replicas have received and have on disk. */
     public void onCommitted(MessageId committed, MessageId durable, MessageId logEnd) {
         executor.assertInExecutor();

@@ -135,6 +135,11 @@ public final class LeaderCore implements QueueLog {
         return log.committed();
     }
 
+    /** Whether a lossy promotion has abandoned replicas that may still be merged back. */
+    public boolean isFrozen() {
+        return state().dedupe().frozenEpoch() != 0;
+    }
+
     /** Returns the last event that all in-sync and joining replicas have on disk. */
     public MessageId durable() {
         return log.durable();

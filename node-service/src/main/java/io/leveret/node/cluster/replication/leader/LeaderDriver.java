@@ -148,6 +148,7 @@ public final class LeaderDriver {
     public void endOfBatch() {
         store.compact();
         core.advance();
+        queue.setMergePossible(core.isFrozen());
         queue.onCommitted(core.committed(), core.durable(), core.state().end());
         if (copyHandler != null) {
             copyHandler.endOfBatch();

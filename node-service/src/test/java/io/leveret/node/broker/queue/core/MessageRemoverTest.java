@@ -306,6 +306,21 @@ class MessageRemoverTest {
     }
 
     @Test
+    void theFloorWaitsWhileAMergeMayBringBackADeadLetter() {
+        queue.configure(Map.of("x-dead-letter-exchange", "dlx"));
+        Client client = queue.consume(0);
+        queue.publish("a", "b", "c", "d");
+        queue.inside(() -> client.subscription.settle(1, 4, Settlement.REJECT));
+        for (int index = 1; index <= 4; index++) {
+            queue.leader.setMergePossible(index <= 2);
+            queue.inside(() -> queue.targets.remove().run());
+            queue.commit(queue.index);
+        }
+        assertThat(queue.settledDeadLetters)
+                .containsExactly("[2/1] floor 0/0", "[2/2] floor 0/0", "[2/3] floor 0/0", "[2/4] floor 2/4");
+    }
+
+    @Test
     void expiredMessagesAreNotDeliveredWhileTheirTargetIsUnavailable() {
         queue.configure(Map.of("x-dead-letter-exchange", "dlx", "x-message-ttl", 10));
         String[] texts = new String[5_000];

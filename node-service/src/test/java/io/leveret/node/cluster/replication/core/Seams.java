@@ -328,4 +328,9 @@ public final class Seams {
                 + state.queue().live().ids() + " known " + state.knownIds() + " ends " + state.epochEnds() + " tail "
                 + state.tailIds() + " durable " + state.durableEnd();
     }
+
+    /** Begins a freeze, or ends it with epoch 0. */
+    public static void setFrozenEpoch(ReplicaState state, long epoch) {
+        state.dedupe().freeze(epoch);
+    }
 }

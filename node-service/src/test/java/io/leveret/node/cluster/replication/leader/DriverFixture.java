@@ -13,6 +13,7 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionOptions.Purpose;
+import io.leveret.node.broker.queue.core.DeadLetterStore;
 import io.leveret.node.broker.queue.core.Inheritance;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.LeaderDependencies;
@@ -36,6 +37,7 @@ import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,8 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
     final LeaderCore core;
     final QueueLeader queue;
     final LeaderDriver driver;
+    final List<Runnable> deadLetterConfirms = new ArrayList<>();
+    MessageId deadLetterFloor = MessageId.ZERO;
     int deliveries;
     int deadLetters;
     int refusals;
@@ -80,7 +84,7 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
                                 () -> {},
                                 (requests, callback) -> {},
                                 QueueFixtures.deliveryMemory(),
-                                store -> new ManualForwarder(executor, store, (id, message, confirm) -> deadLetters++),
+                                this::openForwarder,
                                 new KeyMemory(0),
                                 new Inheritance(MessageId.ZERO, null, MessageId.ZERO, Long.MAX_VALUE, true),
                                 this),
@@ -89,6 +93,15 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
                 PlannedMove.DEFAULT_TIMEOUTS);
         queue = driver.queue();
         inBatch(() -> driver.start(new DuplicateSettings(DuplicateSettings.Claims.AFTER_MOVES, null)));
+    }
+
+    private ManualForwarder openForwarder(DeadLetterStore store) {
+        ManualForwarder forwarder = new ManualForwarder(executor, store, (id, message, confirm) -> {
+            deadLetters++;
+            deadLetterConfirms.add(confirm);
+        });
+        forwarder.onSettled = (ids, floor) -> deadLetterFloor = floor;
+        return forwarder;
     }
 
     void inBatch(Runnable task) {

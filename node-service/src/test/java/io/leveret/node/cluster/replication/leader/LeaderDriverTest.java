@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -106,5 +107,26 @@ class LeaderDriverTest {
             }
         });
         return leader;
+    }
+
+    /** An abandoned replica may bring back an older message, which the targets must still recognise. */
+    @Test
+    void theDeadLetterFloorWaitsForTheThaw() {
+        DriverFixture it = new DriverFixture(Map.of("x-dead-letter-exchange", "dlx"), true);
+        Seams.setFrozenEpoch(it.core.state(), 1);
+        forwardDeadLetters(it);
+        assertThat(it.deadLetterFloor).isEqualTo(MessageId.ZERO);
+
+        Seams.setFrozenEpoch(it.core.state(), 0);
+        forwardDeadLetters(it);
+        assertThat(it.deadLetterFloor).isGreaterThan(MessageId.ZERO);
+    }
+
+    private static void forwardDeadLetters(DriverFixture it) {
+        for (int i = 0; i < 3; i++) {
+            it.inBatch(() -> it.queue.deadLetter(it.enqueue()));
+            it.inBatch(() -> {});
+            it.inBatch(it.deadLetterConfirms.remove(0));
+        }
     }
 }
