@@ -27,6 +27,7 @@ import io.leveret.node.broker.vhost.LocalReplies;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.Randomness;
@@ -58,11 +59,14 @@ final class SimulatedDeadLetters {
     private final Map<ManualExecutor, DeadLetterRouter> routers = new IdentityHashMap<>();
 
     private final Random random;
+    /** Counts down to the dead letter whose sender is isolated. Zero or less means that there is none. */
+    private int sendsUntilIsolation;
 
     SimulatedDeadLetters(long seed, Seams seams, boolean isToldAtOnce, boolean isTraced) {
         this.isToldAtOnce = isToldAtOnce;
         isReplicated = seed % 4 != 0;
         random = new Random(seed);
+        sendsUntilIsolation = seed % 3 == 0 ? (int) (1 + seed % 5) : 0;
         source = new SimulatedCluster(seed, seams, isTraced, SimulatedCluster.Role.SOURCE);
         target = new SimulatedCluster(seed + 1_000_000, seams, isTraced, SimulatedCluster.Role.TARGET);
         source.deadLetters = this;
@@ -121,6 +125,24 @@ final class SimulatedDeadLetters {
         return new DeadLetterRouter(vhosts, definitions, node.executor);
     }
 
+    /**
+     * Replaces a leader of the source without telling it, and delays the dead letter that it is sending. That may then
+     * arrive after the next leader has sent and settled it, which random faults hardly ever cause.
+     */
+    private void maybeIsolate(SimulatedNode sender) {
+        if (--sendsUntilIsolation != 0) {
+            return;
+        }
+        source.trace(() -> "ISOLATE " + sender.number);
+        sender.isCutOff = true;
+        for (SimulatedNode other : target.nodes) {
+            if (other != sender.counterpart) {
+                target.network.block(sender.index(), other.index());
+            }
+        }
+        source.metadata.command(new ClusterCommand.NodeDown(sender.name, sender.boot));
+    }
+
     /** The answer reaches the event loop of the source later. */
     void answered(SimulatedNode there, Publisher deadLetters, long number, PublishOutcome outcome) {
         SimulatedNode here = there.counterpart;
@@ -137,6 +159,7 @@ final class SimulatedDeadLetters {
             (random.nextBoolean() ? source : target).faultyStep();
             letTimePass();
         }
+        sendsUntilIsolation = 0;
         source.beginRest();
         target.beginRest();
         for (int step = 0; step < REST_STEPS; step++) {
@@ -206,7 +229,7 @@ final class SimulatedDeadLetters {
     };
 
     /** The target queue as a leader of the source sees it. */
-    private static final class Target implements QueueHandle {
+    private final class Target implements QueueHandle {
         private final SimulatedNode here;
 
         Target(SimulatedNode here) {
@@ -232,6 +255,7 @@ final class SimulatedDeadLetters {
 
         @Override
         public void publish(Publisher publisher, long number, Message message) {
+            maybeIsolate(here);
             there(client -> client.publishDeadLetter(publisher, number, message, false));
         }
 
