@@ -46,7 +46,7 @@ class BrokenLineTest {
                     CORE + "ReplicaCheckpoint.java",
                     "        state.tail().forEach(event -> tail.add(snapshot(event)));\n",
                     "",
-                    14),
+                    85),
             new Line(
                     "a checkpoint knows live transient messages",
                     CORE + "ReplicaCheckpoint.java",
@@ -144,7 +144,7 @@ class BrokenLineTest {
                     CORE + "MirrorCore.java",
                     "        state.writeToJournal(record, previousEnd, output);\n",
                     "",
-                    14),
+                    7),
             new Line(
                     "a comparison goes on where the last one ended",
                     CORE + "MirrorCore.java",
@@ -198,8 +198,8 @@ class BrokenLineTest {
             new Line(
                     "one message too many is dropped",
                     "broker/queue/core/MessageRemover.java",
-                    "!isWithinLimits(0, 0, credit)",
-                    "!isWithinLimits(1, 0, credit)",
+                    "!isWithinLimits(-drop.laterCount,",
+                    "!isWithinLimits(1 - drop.laterCount,",
                     5));
 
     /** Lines of claims, reservations and deduplication keys. */
@@ -304,13 +304,13 @@ class BrokenLineTest {
                     "            segment.data.force();\n",
                     "",
                     13),
-            new Line("a removed replica stays in the journal", DISK, "            journal.drop(stream);\n", "", 1),
+            new Line("a removed replica stays in the journal", DISK, "            journal.drop(stream);\n", "", 9),
             new Line(
                     "the publish of a settled message that had left memory is forgotten",
                     CORE + "JournalRecordFilter.java",
                     "        if (!pagedOutIds.isEmpty()) {",
                     "        if (pagedOutIds.size() > 1_000_000) {",
-                    206));
+                    97));
 
     /** Lines of the replication between two clusters. */
     private static final List<Line> SITE_LINES = List.of(
@@ -357,7 +357,7 @@ class BrokenLineTest {
                     "crosscluster/QueueDeletionTracker.java",
                     "!queuesInDoubt.contains(tombstone.queue())",
                     "true",
-                    13),
+                    14),
             new Line(
                     "a purge covers what was lost before it",
                     CORE + "LeaderLog.java",
