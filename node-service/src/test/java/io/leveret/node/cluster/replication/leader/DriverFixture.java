@@ -108,6 +108,7 @@ final class DriverFixture implements LeaderOutput, MetadataProposals, QueueDelet
         executor.inside(task);
         executor.runAll();
         executor.inside(driver::endOfBatch);
+        executor.runAll();
     }
 
     /** Publishes through a session, as a publisher's node does. */
