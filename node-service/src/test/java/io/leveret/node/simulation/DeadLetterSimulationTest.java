@@ -46,9 +46,9 @@ class DeadLetterSimulationTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "DEAD_LETTERS_ARE_KNOWN_BY_SOURCE, 9",
-        "INHERITED_DEAD_LETTERS_ARE_FLAGGED, 14",
-        "FORMER_SOURCES_ARE_REFUSED, 506",
+        "DEAD_LETTERS_ARE_KNOWN_BY_SOURCE, 97",
+        "INHERITED_DEAD_LETTERS_ARE_FLAGGED, 223",
+        "FORMER_SOURCES_ARE_REFUSED, 555",
         "the target is told when the source has settled for good, 497"
     })
     void everyRuleIsMissedWhenItIsGone(String rule, long known) {
