@@ -36,6 +36,12 @@ class DeadLetterSimulationTest {
         }
     }
 
+    /** Without {@code holder_release}, the target's mirrors flap, and it takes its last dead letters slowly. */
+    @Test
+    void slowTargetComesToRest() {
+        assertThat(run(228).deadLetters).isPositive();
+    }
+
     private static Coverage run(long seed) {
         return SEEDS.run(seed, each -> new SimulatedDeadLetters(each, new Seams(List.of()), false, false).run());
     }

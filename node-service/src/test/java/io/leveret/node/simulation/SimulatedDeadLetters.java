@@ -162,7 +162,14 @@ final class SimulatedDeadLetters {
         sendsUntilIsolation = 0;
         source.beginRest();
         target.beginRest();
-        for (int step = 0; step < REST_STEPS; step++) {
+        long lowestBacklog = Long.MAX_VALUE;
+        // A target that has refused a dead letter gets one at a time, so the limit counts from the last progress.
+        for (int step = 0, lastProgress = 0; step - lastProgress < REST_STEPS; step++) {
+            long backlog = sourceBacklog();
+            if (backlog < lowestBacklog) {
+                lowestBacklog = backlog;
+                lastProgress = step;
+            }
             (random.nextBoolean() ? source : target).step();
             letTimePass();
             if (step % 50 == 0) {
@@ -177,6 +184,15 @@ final class SimulatedDeadLetters {
             }
         }
         throw source.isAtRest() ? target.noRest() : source.noRest();
+    }
+
+    private long sourceBacklog() {
+        return source.nodes.stream()
+                .map(node -> node.replica)
+                .filter(replica -> replica != null && replica.leader != null)
+                .mapToLong(replica -> replica.state.queue().live().count())
+                .max()
+                .orElse(Long.MAX_VALUE);
     }
 
     private void build() {
