@@ -110,7 +110,6 @@ final class DeadLetterLoader {
             store.wakeUp();
             return true;
         }
-        attempt.isRedelivered = entry.isRedelivered();
         attempt.bytes = (long) LiveMessage.OVERHEAD_BYTES + entry.bytes();
         if (!(activeCount > 0 ? tryReserve(attempt.bytes) : claim(attempt.bytes))) {
             next = attempt;

@@ -16,7 +16,6 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.DeadLetterForwarder;
 import io.leveret.node.broker.queue.core.DeadLetterStore;
-import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.broker.vhost.ConfirmAggregator;
 import io.leveret.node.broker.vhost.ConfirmAggregator.Refusal;
 import io.leveret.node.broker.vhost.RoutedMessage;
@@ -51,7 +50,6 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterPublisher implements DeadLetterForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final Set<Reason> UNATTENDED_REASONS = Set.of(Reason.EXPIRED, Reason.OVERFLOW);
 
     private final Definitions definitions;
     private final QueueName queue;
@@ -247,17 +245,9 @@ final class DeadLetterPublisher implements DeadLetterForwarder {
             return;
         }
         Message message = route.message().withPublishId(PublishId.ofDeadLetter(incarnation, id));
+        boolean isRedelivered = history.isResent(attempt.id) || store.mayBeRepeat(attempt.id);
         confirms.publishInOrder(
-                route.path(), new RoutedMessage(message, handles), isRedelivered(attempt), new Copies(attempt, route));
-    }
-
-    /**
-     * A message that is flagged in this queue may be a repeat, whose original has become a dead letter under another id.
-     * Those that a consumer gave up are exempt, because it has seen the flag, and most have it from a requeue.
-     */
-    private boolean isRedelivered(SendAttempt attempt) {
-        return history.isResent(attempt.id)
-                || (attempt.isRedelivered && UNATTENDED_REASONS.contains(store.reason(attempt.id)));
+                route.path(), new RoutedMessage(message, handles), isRedelivered, new Copies(attempt, route));
     }
 
     /** If a target that it waits for has left the route, all queues get it. Those that have it deduplicate it. */

@@ -34,9 +34,6 @@ final class SendAttempt {
     /** The memory that is reserved for the message. */
     long bytes;
 
-    /** Whether the message is flagged as redelivered in the source queue. */
-    boolean isRedelivered;
-
     /** The targets to which it was sent, and whose result is outstanding. */
     final List<TargetQueue> awaited = new ArrayList<>(1);
 

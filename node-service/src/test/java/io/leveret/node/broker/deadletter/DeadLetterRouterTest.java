@@ -122,6 +122,11 @@ class DeadLetterRouterTest {
         }
 
         @Override
+        public boolean mayBeRepeat(MessageId id) {
+            return false;
+        }
+
+        @Override
         public long attempts(MessageId id) {
             return 0;
         }

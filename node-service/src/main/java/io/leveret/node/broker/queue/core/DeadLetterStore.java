@@ -16,6 +16,9 @@ public interface DeadLetterStore extends BodyReader {
 
     QueueEvent.Reason reason(MessageId id);
 
+    /** Whether this queue may have had the message before, under another id, and forwarded it. */
+    boolean mayBeRepeat(MessageId id);
+
     /** Returns how often a queue with delayed retry has delivered the message, and 0 for other queues. */
     long attempts(MessageId id);
 

@@ -36,6 +36,13 @@ final class PendingDeadLetters implements DeadLetterStore {
     private final Runnable scheduleTurn;
     private final IdRangeSetBuilder settlingIds = new IdRangeSetBuilder();
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>(0);
+
+    /** The messages that this leader has accepted as possible repeats. Those before the oldest message are trimmed. */
+    private final IdRangeSet resentIds = new IdRangeSet();
+
+    /** The epoch of this leader's publishes, once it has accepted one. */
+    private long ownEpoch = -1;
+
     private QueueSettings settings;
     private @Nullable DeadLetterForwarder forwarder;
     private @Nullable DeadLetterGate gate;
@@ -80,6 +87,17 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     void setMergePossible(boolean isPossible) {
         isMergePossible = isPossible;
+    }
+
+    void onPublished(MessageId id, boolean isResent) {
+        ownEpoch = id.epoch();
+        if (isResent) {
+            LiveMessage oldest = live.first();
+            if (oldest != null) {
+                resentIds.removeRange(MessageId.ZERO, new MessageId(oldest.id().epoch(), oldest.id().index() - 1));
+            }
+            resentIds.add(id);
+        }
     }
 
     /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
@@ -235,6 +253,16 @@ final class PendingDeadLetters implements DeadLetterStore {
             case REJECTED -> Reason.REJECTED;
             case EXHAUSTED, DELIVERY_LIMIT -> Reason.DELIVERY_LIMIT;
         };
+    }
+
+    /** The redelivered flag also results from a requeue, so it counts only where nothing more precise is known. */
+    @Override
+    public boolean mayBeRepeat(MessageId id) {
+        if (id.epoch() == ownEpoch) {
+            return resentIds.contains(id);
+        }
+        LiveMessage message = live.get(id);
+        return message != null && message.isRedelivered();
     }
 
     /** Each delivery ended in a requeue, except one that ended in a rejection. */

@@ -186,6 +186,7 @@ public final class QueueLeader {
         MessageId id = log.append(new QueueEvent.Published(
                 message.withPublishId(origin), origin, 0, isResent, 0, remover.computeDeadline(message)));
         ledger().onReceived();
+        deadLetters.onPublished(id, isResent);
         readySet.take(id.epoch(), id.index());
         deadLetters.add(id.epoch(), id.index(), QueueEvent.Reason.OVERFLOW);
         scheduleTurn();
@@ -237,6 +238,7 @@ public final class QueueLeader {
                 acceptTimes.sample(message)));
         components.counters.published++;
         ledger().onReceived();
+        deadLetters.onPublished(id, isResent);
         remover.onPublished(id, message.body().length, deadline);
         loop.onPublished(id);
         return id;

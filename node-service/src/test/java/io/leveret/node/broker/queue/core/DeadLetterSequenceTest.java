@@ -3,6 +3,7 @@ package io.leveret.node.broker.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.StoredQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +159,24 @@ class DeadLetterSequenceTest extends DeadLetterSourceFixture {
         assertThat(target.messages).hasSize(2);
         assertThat(target.redelivered).containsExactly(target.messages.get(1));
         assertThat(down.messages).hasSize(1);
+    }
+
+    @Test
+    void rejectedRepeatIsFlaggedButRequeuedMessageIsNot() {
+        StoredQueue target = declare("q", Map.of());
+        source.inside(() -> {
+            source.leader.publish(LeaderFixture.message("resent"), null, 0, true);
+            source.leader.publish(LeaderFixture.message("requeued"), null, 0, false);
+        });
+        LeaderFixture.Client client = source.consume(2);
+        source.inside(() -> {
+            client.subscription.settle(1, 1, Settlement.REJECT);
+            client.subscription.close();
+        });
+        configure(Map.of("max-length", 0));
+        elapse();
+        assertThat(bodies(target)).containsExactly("resent", "requeued");
+        assertThat(target.redelivered).containsExactly(target.messages.get(0));
     }
 
     @Test
