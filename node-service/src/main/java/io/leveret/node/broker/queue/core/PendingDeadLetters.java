@@ -94,7 +94,9 @@ final class PendingDeadLetters implements DeadLetterStore {
         if (isResent) {
             LiveMessage oldest = live.first();
             if (oldest != null) {
-                resentIds.removeRange(MessageId.ZERO, new MessageId(oldest.id().epoch(), oldest.id().index() - 1));
+                resentIds.removeRange(
+                        MessageId.ZERO,
+                        new MessageId(oldest.id().epoch(), oldest.id().index() - 1));
             }
             resentIds.add(id);
         }
