@@ -19,9 +19,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The last consumer of an auto-delete queue leaves. The deletion is agreed on, but the nodes have not applied it yet.
@@ -78,14 +79,14 @@ class AutoDeleteClientTest {
      * Lets the last consumer leave. The deletion is agreed on, but neither node applies it before {@code heard}
      * completes.
      */
-    private Future<Void> lastConsumerLeaves(boolean isAutoAck) throws Exception {
+    private void lastConsumerLeaves(boolean isAutoAck) throws Exception {
         declare();
         String tag = channel.basicConsume("q", isAutoAck, (tagOf, delivery) -> {}, tagOf -> {});
         cluster.leader.store.hearNothingUntil(heard);
         cluster.other.store.hearNothingUntil(heard);
         Future<Void> cancelled = started(() -> channel.basicCancel(tag));
         await().atMost(PATIENCE).until(() -> cluster.metadata.image().placement(QUEUE) == null);
-        return cancelled;
+        ends(cancelled);
     }
 
     private interface Step {
@@ -104,9 +105,10 @@ class AutoDeleteClientTest {
         step.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    @Test
-    void declaringItAgainCreatesANewQueueThatTheNextCommandFinds() throws Exception {
-        ends(lastConsumerLeaves(false));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void declaringItAgainCreatesANewQueueThatTheNextCommandFinds(boolean isAutoAck) throws Exception {
+        lastConsumerLeaves(isAutoAck);
         Future<Void> bound = started(() -> {
             declare();
             channel.queueBind("q", "amq.direct", "key");
@@ -118,9 +120,10 @@ class AutoDeleteClientTest {
         await().atMost(PATIENCE).until(() -> channel.messageCount("q") == 1);
     }
 
-    @Test
-    void itMayBeDeclaredAgainWithOtherProperties() throws Exception {
-        ends(lastConsumerLeaves(false));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itMayBeDeclaredAgainWithOtherProperties(boolean isAutoAck) throws Exception {
+        lastConsumerLeaves(isAutoAck);
         Future<Void> declared = started(() -> channel.queueDeclare("q", true, false, false, Map.of()));
         letTheLeaderAnswer();
         heard.complete(null);
@@ -128,22 +131,15 @@ class AutoDeleteClientTest {
         assertThat(cluster.other.store.image().queue(QUEUE).isDurable()).isTrue();
     }
 
-    @Test
-    void aPassiveDeclareDoesNotFindIt() throws Exception {
-        ends(lastConsumerLeaves(false));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPassiveDeclareDoesNotFindIt(boolean isAutoAck) throws Exception {
+        lastConsumerLeaves(isAutoAck);
         Future<Void> looked = started(() -> channel.queueDeclarePassive("q"));
         letTheLeaderAnswer();
         heard.complete(null);
         assertThatThrownBy(() -> ends(looked))
                 .rootCause()
                 .hasMessageContaining("NOT_FOUND - no queue 'q' in vhost '/'");
-    }
-
-    @Test
-    void cancellingAConsumerWithoutAcksIsAnsweredWhenTheQueueIsDeleted() throws Exception {
-        Future<Void> cancelled = lastConsumerLeaves(true);
-        heard.complete(null);
-        ends(cancelled);
-        assertThat(cluster.other.store.image().queue(QUEUE)).isNull();
     }
 }
