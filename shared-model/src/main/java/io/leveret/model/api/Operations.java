@@ -27,6 +27,7 @@ public final class Operations {
         add("Policies", PolicyOperations.POLICIES, PolicyOperations.OPERATOR);
         add("Parameters", ParameterOperations.class);
         add("Definitions", DefinitionOperations.class);
+        add("Deletion previews", DeletionOperations.class);
         add("Shovels and federation", BridgeOperations.class);
         add("Passive clusters", StandbyOperations.class);
         add("Migration", MigrationOperations.class);

@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param withoutMirror queues that would have no mirror, although their policy requires one
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, starting with those counted in {@code lessSafe}
- * @param changes at most 200 groups of changes to effective settings, the risky ones first; null from a node before
+ * @param changes at most 200 effects, worst first; null from a node before
  *     release 1.3.0
- * @param changesOmitted the number of further groups
+ * @param changesOmitted the number of further effects
  * @param keptByInherit keys of other policies that would be lost, and that setting {@code inherit} would keep
+ * @param winningPriority the lowest priority, from 0, at which the policy would apply to all that it matches without a
+ *     tie; null for a deletion, if no priority is high enough, and from a node before release 1.4.0
  */
 public record PolicyPreview(
         int matched,
@@ -53,10 +55,58 @@ public record PolicyPreview(
         List<QueueChange> queues,
         @Nullable List<SettingsChange> changes,
         @JsonProperty("changes_omitted") int changesOmitted,
-        @JsonProperty("kept_by_inherit") List<String> keptByInherit) {
+        @JsonProperty("kept_by_inherit") List<String> keptByInherit,
+        @JsonProperty("winning_priority") @Nullable Integer winningPriority) {
 
     public PolicyPreview {
         keptByInherit = Objects.requireNonNullElse(keptByInherit, List.of()); // absent before release 1.3.0
+    }
+
+    /** Creates a preview without the winning priority. */
+    @SuppressWarnings("ParameterNumber") // released signature
+    public PolicyPreview(
+            int matched,
+            int applied,
+            int leadersMoved,
+            int mirrorsAdded,
+            int mirrorsDropped,
+            long bytesToCopy,
+            int lessSafe,
+            int limited,
+            int expiring,
+            int blocked,
+            int weakened,
+            int deadLettersLost,
+            int alternatesLost,
+            @Nullable Integer unsynchronised,
+            int withoutMirror,
+            List<PolicyTie> ties,
+            List<QueueChange> queues,
+            @Nullable List<SettingsChange> changes,
+            int changesOmitted,
+            List<String> keptByInherit) {
+        this(
+                matched,
+                applied,
+                leadersMoved,
+                mirrorsAdded,
+                mirrorsDropped,
+                bytesToCopy,
+                lessSafe,
+                limited,
+                expiring,
+                blocked,
+                weakened,
+                deadLettersLost,
+                alternatesLost,
+                unsynchronised,
+                withoutMirror,
+                ties,
+                queues,
+                changes,
+                changesOmitted,
+                keptByInherit,
+                null);
     }
 
     /** Creates a preview without the changes to effective settings. */

@@ -3,20 +3,29 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of effective settings that is the same for a group of queues or exchanges.
+ * One effect of a change of the definitions, which is the same for a group of objects.
  *
- * @param vhost the vhost of the group
- * @param kind {@code queue} or {@code exchange}
- * @param effect {@code lost}, {@code changed} or {@code gained} for keys, or {@code unroutable} if dead letters would
- *     reach no other queue, or an alternate exchange leads to none
- * @param count the number of queues or exchanges in the group
+ * @param vhost the vhost of the group; empty for an effect on users that concerns no single vhost
+ * @param kind {@code queue}, {@code exchange}, {@code policy}, {@code operator_policy}, {@code shovel}, {@code user} or
+ *     {@code vhost}
+ * @param effect {@code lost}, {@code changed} or {@code gained} for keys; {@code unroutable} if dead letters would
+ *     reach no other queue, or an alternate exchange leads to none; otherwise {@code deleted}, {@code ineffective} or
+ *     {@code affected}
+ * @param count the number of objects in the group
  * @param names the first ten of their names
- * @param keys the keys that change; empty if the effect is {@code unroutable}
+ * @param keys the changed keys that cause the effect; empty unless it is {@code lost}, {@code changed} or {@code
+ *     gained}
  * @param isRisky whether the change can discard messages, or reduces the protection against losses or duplicates
  * @param sentence a description for users, without a full stop; its wording may change
+ * @param behaviour a stable code for what the objects will do, such as {@code refuses_publishes}; absent from a node
+ *     before release 1.4.0
+ * @param severity how much the effect matters; for a node before release 1.4.0, it is derived from {@code risky}
+ * @param reasons the reasons for dead-lettering that the effect concerns, as in {@code x-death}; absent for other
+ *     effects
  */
 public record SettingsChange(
         String vhost,
@@ -26,14 +35,54 @@ public record SettingsChange(
         List<String> names,
         List<KeyChange> keys,
         @JsonProperty("risky") boolean isRisky,
-        String sentence) {
+        String sentence,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String behaviour,
+        Severity severity,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> reasons) {
     public static final String QUEUE = "queue";
     public static final String EXCHANGE = "exchange";
+    public static final String POLICY = "policy";
+    public static final String OPERATOR_POLICY = "operator_policy";
+    public static final String SHOVEL = "shovel";
+    public static final String USER = "user";
+    public static final String VHOST = "vhost";
 
     public static final String LOST = "lost";
     public static final String CHANGED = "changed";
     public static final String GAINED = "gained";
     public static final String UNROUTABLE = "unroutable";
+    public static final String DELETED = "deleted";
+    public static final String INEFFECTIVE = "ineffective";
+    public static final String AFFECTED = "affected";
+
+    public SettingsChange {
+        // Both are absent before release 1.4.0.
+        severity = Objects.requireNonNullElse(severity, assumedSeverity(isRisky));
+        reasons = Objects.requireNonNullElse(reasons, List.of());
+    }
+
+    /** Creates an effect without a behaviour, as a node before release 1.4.0 reports it. */
+    @SuppressWarnings("ParameterNumber") // released signature
+    public SettingsChange(
+            String vhost,
+            String kind,
+            String effect,
+            int count,
+            List<String> names,
+            List<KeyChange> keys,
+            boolean isRisky,
+            String sentence) {
+        this(vhost, kind, effect, count, names, keys, isRisky, sentence, null, assumedSeverity(isRisky), List.of());
+    }
+
+    /** An older node does not say whether a risky change loses messages, so this assumes that it does. */
+    private static Severity assumedSeverity(boolean isRisky) {
+        return isRisky ? Severity.MESSAGE_LOSS : Severity.INFO;
+    }
+
+    public boolean has(Behaviour expected) {
+        return expected.code().equals(behaviour);
+    }
 
     /**
      * The effective value of one key before and after a change.
