@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.PolicyValues;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +53,7 @@ class PolicyFormTest {
                         PolicyForm form = form(definition.entrySet().stream()
                                 .map(each -> row(each.getKey(), each.getValue().toString()))
                                 .toArray(String[][]::new));
-                        assertThat(form.body()).as(key).containsEntry("definition", definition);
+                        assertThat(form.body()).as(key).containsEntry("definition", PolicyValues.parse(definition));
                     }
                 }
             }

@@ -61,8 +61,8 @@ public record MirroringPolicy(
                 toInt(keys.get(PolicyKey.HA_SYNC_BATCH_SIZE.key()), 0),
                 "always".equals(keys.get(PolicyKey.HA_PROMOTE_ON_SHUTDOWN.key())),
                 !"when-synced".equals(keys.get(PolicyKey.HA_PROMOTE_ON_FAILURE.key())),
-                toInt(keys.get(PolicyKey.HA_MIN_IN_SYNC.key()), 1),
-                !Boolean.FALSE.equals(keys.get(PolicyKey.HA_REPLACE_LOST.key())));
+                toInt(PolicyKey.HA_MIN_IN_SYNC.valueIn(keys), 1),
+                !Boolean.FALSE.equals(PolicyKey.HA_REPLACE_LOST.valueIn(keys)));
     }
 
     private static int toInt(@Nullable Object value, int defaultValue) {

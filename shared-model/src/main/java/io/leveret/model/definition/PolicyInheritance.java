@@ -3,8 +3,10 @@ package io.leveret.model.definition;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,10 +20,13 @@ public final class PolicyInheritance {
             .thenComparing(policy -> !inherits(policy.definition()))
             .thenComparing(policy -> policy.name().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
+    private static final Set<String> DEAD_LETTER_KEYS =
+            PolicyKey.names(key -> key.key().startsWith("dead-letter-"));
+
     private PolicyInheritance() {}
 
     public static boolean inherits(Map<String, ?> definition) {
-        return Boolean.TRUE.equals(definition.get(PolicyKey.INHERIT.key()));
+        return Boolean.TRUE.equals(PolicyKey.INHERIT.valueIn(definition));
     }
 
     /** Returns how many of the matching policies apply, given them from the top: all down to the first plain one. */
@@ -34,19 +39,40 @@ public final class PolicyInheritance {
 
     /** Returns the policy that provides each key, given the applying policies from the top. Omits {@code inherit}. */
     public static Map<String, PolicyDefinition> providers(List<PolicyDefinition> stack) {
+        return providers(stack, false);
+    }
+
+    /**
+     * Like {@link #providers(List)}, for a particular queue. If a policy has both {@code dead-letter-exchange} and
+     * {@code dead-letter-reasons}, its dead-letter keys apply together or not at all. They are skipped where an argument
+     * or a higher policy provides the exchange, whose dead letters they would otherwise change.
+     *
+     * @param hasOwnExchange whether the queue has the argument {@code x-dead-letter-exchange}
+     */
+    public static Map<String, PolicyDefinition> providers(List<PolicyDefinition> stack, boolean hasOwnExchange) {
         Map<String, PolicyDefinition> providers = new TreeMap<>();
         for (int i = stack.size() - 1; i >= 0; i--) {
             PolicyDefinition policy = stack.get(i);
-            for (String name : policy.definition().keySet()) {
+            Set<String> names = new HashSet<>(policy.definition().keySet());
+            if (hasExchange(policy)
+                    && names.contains(PolicyKey.DEAD_LETTER_REASONS.key())
+                    && (hasOwnExchange || stack.subList(0, i).stream().anyMatch(PolicyInheritance::hasExchange))) {
+                names.removeAll(DEAD_LETTER_KEYS);
+            }
+            for (String name : names) {
                 PolicyKey key = PolicyKey.of(name);
                 if (key != null) {
                     displacedBy(key).forEach(displaced -> providers.remove(displaced.key()));
                 }
             }
-            policy.definition().keySet().forEach(name -> providers.put(name, policy));
+            names.forEach(name -> providers.put(name, policy));
         }
         providers.remove(PolicyKey.INHERIT.key());
         return providers;
+    }
+
+    private static boolean hasExchange(PolicyDefinition policy) {
+        return policy.definition().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key());
     }
 
     /** Whether only their names decide between two policies that match the same object. */

@@ -6,6 +6,7 @@ import static io.leveret.model.definition.ApplyTo.QUORUM_QUEUES;
 import static io.leveret.model.definition.PolicyKey.Trait.AFFECTS_SAFETY;
 import static io.leveret.model.definition.PolicyKey.Trait.ARGUMENT;
 import static io.leveret.model.definition.PolicyKey.Trait.DISCARDS;
+import static io.leveret.model.definition.PolicyKey.Trait.EXTENSION;
 import static io.leveret.model.definition.PolicyKey.Trait.OPERATOR;
 import static io.leveret.model.definition.PolicyKey.Trait.TYPED;
 import static io.leveret.model.definition.PolicyValueType.BOOLEAN;
@@ -15,6 +16,7 @@ import static io.leveret.model.definition.PolicyValueType.STRING;
 import static io.leveret.model.definition.PolicyValueType.atLeast;
 import static io.leveret.model.definition.PolicyValueType.oneOf;
 import static io.leveret.model.definition.PolicyValueType.range;
+import static io.leveret.model.definition.PolicyValueType.subsetOf;
 
 import io.leveret.model.definition.PolicyPrecedence.Rule;
 import io.leveret.model.definition.PolicyValueType.Kind;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * on the order of their arguments, so changing these breaks format compatibility. Immutable.
  */
 public enum PolicyKey {
-    INHERIT(define(BOOLEAN, ApplyTo.ALL)
+    INHERIT(define(BOOLEAN, ApplyTo.ALL, EXTENSION)
             .doc(
                     "Adds this policy's keys to those that would apply without it, instead of replacing them. Default: false.")
             .error("{key} must be {type}, got {value}")
@@ -61,14 +63,14 @@ public enum PolicyKey {
     HA_PROMOTE_ON_FAILURE(define(oneOf("always", "when-synced"), CLASSIC_QUEUES, TYPED, AFFECTS_SAFETY)
             .doc("Whether an unsynchronised mirror may be promoted when no other is left. Default: always.")
             .error("{key} must be \"always\" or \"when-synced\", got {value}")),
-    HA_MIN_IN_SYNC(define(atLeast(1), CLASSIC_QUEUES, AFFECTS_SAFETY)
+    HA_MIN_IN_SYNC(define(atLeast(1), CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Publishes are nacked while fewer replicas, including the leader, are in sync. Default: 1.")
             .error("{key} takes an integer greater than 0, {value} given")),
-    HA_KEEP_UNACKED(define(BOOLEAN, CLASSIC_QUEUES, AFFECTS_SAFETY)
+    HA_KEEP_UNACKED(define(BOOLEAN, CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Whether consumers keep their unacked messages when the leader fails. Default: false.")
             .error("{key} must be {type}, got {value}")
             .flag("consumer_claims")),
-    HA_REPLACE_LOST(define(BOOLEAN, CLASSIC_QUEUES, AFFECTS_SAFETY)
+    HA_REPLACE_LOST(define(BOOLEAN, CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Whether ha-mode exactly replaces the replica of a node that is down. Default: true.")
             .error("{key} must be {type}, got {value}")),
 
@@ -81,6 +83,15 @@ public enum PolicyKey {
             .doc("Replaces the routing key of dead letters. It needs a dead letter exchange.")),
     DEAD_LETTER_STRATEGY(define(oneOf("at-most-once", "at-least-once"), QUEUES, ARGUMENT, AFFECTS_SAFETY)
             .doc("at-least-once keeps a dead letter until its targets have it. Default: at-most-once.")),
+    DEAD_LETTER_REASONS(define(
+                    subsetOf("rejected", "expired", "maxlen", "delivery_limit"),
+                    QUEUES,
+                    EXTENSION,
+                    DISCARDS,
+                    AFFECTS_SAFETY)
+            .doc("Dead-letters only for these reasons, and discards the other messages. Default: all four.")
+            .error("{key} must be {type}, got {value}")
+            .flag("dead_letter_reasons", Trait.REQUIRES_FLAG)),
     MAX_LENGTH(limit(atLeast(0), "maximum length").doc("How many ready and retrying messages the queue holds.")),
     MAX_LENGTH_BYTES(limit(atLeast(0), "maximum length in bytes")
             .doc("How many bytes the bodies of ready and retrying messages may have.")),
@@ -112,13 +123,13 @@ public enum PolicyKey {
                     .invalid("queue leader locator value")),
     CONSUMER_TIMEOUT(define(atLeast(0), QUEUES, Trait.UNCOMPARED_ARGUMENT, Trait.LOWER_WINS)
             .doc("Milliseconds in which a consumer must ack a message. Overrides the node's timeout; 0 disables it.")),
-    DIAGNOSIS_PERIOD(define(range(Kind.INTEGER, 1_000, 86_400_000).orZero(), QUEUES, OPERATOR)
+    DIAGNOSIS_PERIOD(define(range(Kind.INTEGER, 1_000, 86_400_000).orZero(), QUEUES, EXTENSION, OPERATOR)
             .doc("Milliseconds that a problem must last to get a diagnosis; 0 disables diagnoses. Default: 60000.")
             .invalid("diagnosis period: use 1000 to 86400000 milliseconds, or 0 for no diagnoses")),
 
     DELIVERY_LIMIT(define(atLeast(-1), QUORUM_QUEUES, TYPED, ARGUMENT, OPERATOR, Trait.LOWER_WINS, DISCARDS)
             .doc("How often a message may be requeued, or -1 for no limit. A classic queue also needs a retry type.")),
-    DELIVERY_COUNT_MODE(define(oneOf("all", "explicit"), QUEUES, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
+    DELIVERY_COUNT_MODE(define(oneOf("all", "explicit"), QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
             .doc("explicit does not count or delay the messages that a cleanly closing consumer returns. Default: all.")
             .invalid("delivery count mode: {key} must be {type}")
             .flag("delivery_count_mode", Trait.REQUIRES_FLAG)),
@@ -159,7 +170,7 @@ public enum PolicyKey {
             define(PolicyValueType.PATTERN, ApplyTo.ALL).doc("Federates from the upstreams whose names match.")),
 
     CONSUMER_DISCONNECTED_TIMEOUT(
-            define(atLeast(0), QUEUES).ignoredBecause("a consumer's messages are requeued when its node is down")),
+            define(atLeast(0), QUEUES, EXTENSION).ignoredBecause("a consumer's messages are requeued when its node is down")),
     TARGET_GROUP_SIZE(define(atLeast(0), QUORUM_QUEUES, TYPED, OPERATOR)
             .ignoredBecause("x-quorum-initial-group-size sets the number of copies")),
     MAX_AGE(stream(STRING, "max age", TYPED, ARGUMENT)),
@@ -190,7 +201,7 @@ public enum PolicyKey {
         ARGUMENT_ONLY,
         /** Like {@link #ARGUMENT}, but a redeclaration may have another value. */
         UNCOMPARED_ARGUMENT,
-        /** Also a queue argument. Its reader ignores an invalid value, because earlier releases accepted any. */
+        /** Also a queue argument. An invalid value is ignored, because earlier releases accepted any. */
         LENIENT_ARGUMENT,
         /** The key has the prefix {@code x-} in policies too. */
         PREFIXED,
@@ -205,7 +216,9 @@ public enum PolicyKey {
         /** Setting, changing or removing the key can reduce the protection against losses or duplicates. */
         AFFECTS_SAFETY,
         /** A policy with the key is refused until its feature flag is enabled. */
-        REQUIRES_FLAG
+        REQUIRES_FLAG,
+        /** RabbitMQ 3.13 lacks the key. Only such keys accept values as text, so that exports still import there. */
+        EXTENSION
     }
 
     private final Spec spec;
@@ -254,6 +267,24 @@ public enum PolicyKey {
 
     public PolicyValueType argumentType() {
         return (this == EXPIRES || this == MESSAGE_TTL) ? range(Kind.INTEGER, type().min(), MAX_TTL_MILLIS) : type();
+    }
+
+    /**
+     * Converts a value from a policy or an argument to the key's {@link #type}, if it is text and the key is an {@link
+     * Trait#EXTENSION}. Does not validate it.
+     */
+    public @Nullable Object parse(@Nullable Object value) {
+        return has(EXTENSION) ? type().parse(value) : value;
+    }
+
+    /** Returns the {@linkplain #parse parsed} value of this key in a policy's definition, or null. */
+    public @Nullable Object valueIn(Map<String, ? extends @Nullable Object> definition) {
+        return parse(definition.get(key));
+    }
+
+    /** Whether this is one of the {@code ha-*} keys. */
+    public boolean isMirroring() {
+        return key.startsWith("ha-");
     }
 
     public boolean has(Trait trait) {
@@ -326,12 +357,12 @@ public enum PolicyKey {
     }
 
     private static Spec retry(PolicyValueType type, String noun) {
-        return define(type, QUEUES, Trait.LENIENT_ARGUMENT, OPERATOR, Trait.LOWER_WINS, AFFECTS_SAFETY)
+        return define(type, QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, Trait.LOWER_WINS, AFFECTS_SAFETY)
                 .invalid(noun + ": {key} must be {type}");
     }
 
     private static Spec deduplication(PolicyValueType type) {
-        return define(type, QUEUES, Trait.PREFIXED, Trait.LENIENT_ARGUMENT, DISCARDS, AFFECTS_SAFETY);
+        return define(type, QUEUES, EXTENSION, Trait.PREFIXED, Trait.LENIENT_ARGUMENT, DISCARDS, AFFECTS_SAFETY);
     }
 
     private static Spec stream(PolicyValueType type, String noun, Trait... traits) {

@@ -41,10 +41,10 @@ public final class PolicyPrecedence {
         return known == null ? Rule.ARGUMENT : known.argumentRule();
     }
 
-    /** Merges the definitions of a policy and an operator policy. The result is sorted by key. */
+    /** Merges the definitions of a policy and an operator policy. The result is parsed, and sorted by key. */
     public static Map<String, Object> merge(Map<String, Object> policy, Map<String, Object> operatorPolicy) {
-        Map<String, Object> merged = new TreeMap<>(policy);
-        operatorPolicy.forEach((key, operatorValue) -> {
+        Map<String, Object> merged = new TreeMap<>(PolicyValues.parse(policy));
+        PolicyValues.parse(operatorPolicy).forEach((key, operatorValue) -> {
             Object policyValue = merged.get(key);
             if (policyValue == null || !policyValueWins(key, policyValue, operatorValue)) {
                 merged.put(key, operatorValue);
@@ -97,20 +97,29 @@ public final class PolicyPrecedence {
         return policyValue instanceof List<?> a && operatorValue instanceof List<?> b && a.size() > b.size();
     }
 
-    /** Returns a queue's effective value for a key, or null if neither its arguments nor its policies define it. */
+    /** Whether a queue's argument beats the value of its merged policies. Both must have the key's type. */
+    static boolean argumentWins(PolicyKey key, Object argument, Object policyValue) {
+        return key.argumentRule() == Rule.LOWER
+                ? isAtMost(key.key(), argument, policyValue)
+                : key.argumentRule() != Rule.POLICY;
+    }
+
+    /** Returns the unconverted value that {@link ResolvedSettings} selects for a key, or null if there is none. */
     public static @Nullable Object value(String key, Map<String, Object> arguments, Map<String, Object> policy) {
-        return isArgumentUsed(key, arguments, policy) ? arguments.get(ARGUMENT_PREFIX + key) : policy.get(key);
+        PolicyKey known = PolicyKey.of(key);
+        return isArgumentUsed(key, arguments, policy)
+                ? arguments.get(known == null ? ARGUMENT_PREFIX + key : known.argument())
+                : policy.get(key);
     }
 
     /** Returns whether {@link #value} comes from the argument. A value of the wrong type never overrides a policy. */
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
-        Object argument = arguments.get(ARGUMENT_PREFIX + key);
-        Object policyValue = policy.get(key);
-        if (policyValue instanceof Number && ofArgument(key) == Rule.LOWER) {
-            return isAtMost(key, argument, policyValue);
-        } else if (policyValue != null && ofArgument(key) == Rule.POLICY) {
-            return false;
+        PolicyKey known = PolicyKey.of(key);
+        if (known == null) {
+            return arguments.get(ARGUMENT_PREFIX + key) != null;
         }
-        return policyValue instanceof String ? argument instanceof String : argument != null;
+        ResolvedSettings.Setting setting =
+                ResolvedSettings.of(arguments, policy).resolve(known);
+        return setting != null && setting.source() == ResolvedSettings.Source.ARGUMENT;
     }
 }

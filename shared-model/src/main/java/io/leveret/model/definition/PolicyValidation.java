@@ -27,7 +27,7 @@ public final class PolicyValidation {
     private static final int MAX_SUGGESTIONS = 5;
 
     private static final List<PolicyKey> MIRRORING =
-            PolicyKey.matching(key -> key.key().startsWith("ha-"));
+            PolicyKey.matching(PolicyKey::isMirroring);
     private static final List<PolicyKey> FEDERATION = sorted(key -> key.key().startsWith("federation-"));
     private static final List<PolicyKey> GENERAL = sorted(key -> !MIRRORING.contains(key) && !FEDERATION.contains(key));
 
@@ -100,7 +100,7 @@ public final class PolicyValidation {
             if (key == null || (isOperator && !key.has(PolicyKey.Trait.OPERATOR))) {
                 unknown.add("{" + ErlangText.of(name) + "," + ErlangText.of(value) + "}");
             } else {
-                known.put(key, value);
+                known.put(key, key.parse(value));
             }
         });
         boolean inherits = PolicyInheritance.inherits(definition);

@@ -22,6 +22,11 @@ public record QueueDefinition(
         return kind == QueueKind.DELAY ? QueueType.DELAY : kind.isCompacted() ? QueueType.COMPACTED : declared;
     }
 
+    /** Whether it was declared with {@code x-dead-letter-exchange}. */
+    public boolean hasOwnDeadLetterExchange() {
+        return arguments.get(PolicyKey.DEAD_LETTER_EXCHANGE.argument()) instanceof String;
+    }
+
     /** Whether it was declared with {@code x-queue-type: quorum}. */
     public boolean isQuorum() {
         return QueueType.declaredBy(arguments) == QueueType.QUORUM;

@@ -68,7 +68,8 @@ class PolicyKeyTableTest {
 
     private static String values(PolicyKey key) {
         List<String> allowed = key.type().allowedValues();
-        return allowed.isEmpty() ? key.type().describe() : code(String.join("`, `", allowed));
+        String prefix = key.type().kind() == PolicyValueType.Kind.SUBSET ? "a list of " : "";
+        return allowed.isEmpty() ? key.type().describe() : prefix + code(String.join("`, `", allowed));
     }
 
     private static String objects(PolicyKey key) {

@@ -179,7 +179,7 @@ class PolicyValidationTest {
         assertThat(fault("delayed-retry-min", 0L)).startsWith("0 is not a valid minimum retry delay: ");
         assertThat(fault("delayed-retry-max", 0L)).startsWith("0 is not a valid maximum retry delay: ");
         assertThat(fault("delayed-retry-min", Long.MAX_VALUE)).endsWith("milliseconds from 1 to 315360000000");
-        assertThat(fault("delayed-retry-min", "1000")).isNotEmpty();
+        assertThat(fault("delayed-retry-min", "1s")).isNotEmpty();
         assertThat(fault("delayed-retry-multiplier", 0.5)).endsWith("must be a number from 1 to 100");
         assertThat(fault("delayed-retry-type", "failed")).contains("needs delayed-retry-min");
         assertThat(fault("delayed-retry-min", 2L, "delayed-retry-max", 1L)).endsWith("but 1 is below 2");

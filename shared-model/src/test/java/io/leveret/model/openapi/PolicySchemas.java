@@ -25,7 +25,7 @@ final class PolicySchemas {
                     .set(
                             key.key(),
                             describe(
-                                    values(key.type()),
+                                    policyValues(key),
                                     description(key)
                                             + (key.has(PolicyKey.Trait.OPERATOR)
                                                     ? " Operator policies accept it too."
@@ -60,11 +60,20 @@ final class PolicySchemas {
             case NUMBER -> range("number", type);
             case STRING -> allow(ofType("string"), type.allowedValues());
             case NAME, PATTERN -> ofType("string").put("maxLength", type.max());
-            case COUNT_OR_NODES ->
-                object().set(
-                                "oneOf",
-                                object().arrayNode().add(range("integer", type)).add(arrayOf(ofType("string"))));
+            case COUNT_OR_NODES -> oneOf(range("integer", type), arrayOf(ofType("string")));
+            case SUBSET -> arrayOf(allow(ofType("string"), type.allowedValues()));
         };
+    }
+
+    private static ObjectNode policyValues(PolicyKey key) {
+        ObjectNode typed = values(key.type());
+        return key.has(PolicyKey.Trait.EXTENSION) && !typed.path("type").asString("").equals("string")
+                ? oneOf(typed, ofType("string"))
+                : typed;
+    }
+
+    private static ObjectNode oneOf(ObjectNode first, ObjectNode second) {
+        return object().set("oneOf", object().arrayNode().add(first).add(second));
     }
 
     private static ObjectNode range(String jsonType, PolicyValueType type) {

@@ -46,6 +46,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
                 case BOOLEAN -> BOOLEAN;
                 case INTEGER, MILLISECONDS, NUMBER -> NUMBER;
                 case STRING, NAME, PATTERN -> STRING;
+                case SUBSET -> LIST;
                 case COUNT_OR_NODES -> haMode.equals("nodes") ? LIST : haMode.equals("exactly") ? NUMBER : STRING;
             };
         }

@@ -4,6 +4,7 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.PolicyValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policy the name of the top policy, or null
  * @param operatorPolicy the name of the operator policy, or null
- * @param definition the merged keys, sorted
+ * @param definition the merged keys, sorted, with text values converted
  * @param mirroring the mirroring that the ha-* keys specify, or null if ha-mode is absent or unknown
  * @param sources for each key, the name of the policy or operator policy whose value applies
  */
@@ -31,17 +32,19 @@ public record EffectivePolicy(
 
     /** Merges a policy and an operator policy. Either may be missing. */
     public static EffectivePolicy merge(@Nullable PolicyDefinition policy, @Nullable PolicyDefinition operatorPolicy) {
-        return of(policy == null ? List.of() : List.of(policy), operatorPolicy);
+        return of(policy == null ? List.of() : List.of(policy), operatorPolicy, false);
     }
 
     /** Merges the applying policies, given from the top, and an operator policy. */
-    static EffectivePolicy of(List<PolicyDefinition> stack, @Nullable PolicyDefinition operatorPolicy) {
+    static EffectivePolicy of(
+            List<PolicyDefinition> stack, @Nullable PolicyDefinition operatorPolicy, boolean hasOwnDeadLetterExchange) {
         if (stack.isEmpty() && operatorPolicy == null) {
             return NONE;
         }
-        Map<String, PolicyDefinition> providers = PolicyInheritance.providers(stack);
-        Map<String, Object> combined = new HashMap<>();
-        providers.forEach((key, policy) -> combined.put(key, policy.definition().get(key)));
+        Map<String, PolicyDefinition> providers = PolicyInheritance.providers(stack, hasOwnDeadLetterExchange);
+        Map<String, Object> provided = new HashMap<>();
+        providers.forEach((key, policy) -> provided.put(key, policy.definition().get(key)));
+        Map<String, Object> combined = PolicyValues.parse(provided);
         Map<String, Object> merged =
                 PolicyPrecedence.merge(combined, operatorPolicy == null ? Map.of() : operatorPolicy.definition());
         Map<String, String> sources = new HashMap<>();

@@ -2,6 +2,7 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.PolicyValues;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -108,6 +109,10 @@ public enum Feature {
     HOLDER_RELEASE(Level.V1_4_0, "Let a restarted replica lead unless its leader has committed without it"),
     /** An older node closes the inter-node link if a nack has a reason. */
     REFUSAL_REASONS(Level.V1_4_0, "Tell a publisher's node why a queue has refused a message"),
+    /** An older node dead-letters messages for every reason. */
+    DEAD_LETTER_REASONS(Level.V1_4_0, "Let a policy limit the reasons for which messages are dead-lettered"),
+    /** An older node takes {@code "true"} for false, and ignores a number that is text. */
+    POLICY_TEXT_VALUES(Level.V1_4_0, "Accept booleans and numbers as text for Leveret's own policy keys"),
     /** An older node cannot decode them in a cut or a checkpoint. */
     REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps");
 
@@ -167,11 +172,13 @@ public enum Feature {
 
     /** Returns the features that must be enabled before the policy may be stored. */
     public static List<Feature> requiredBy(PolicyDefinition policy) {
-        return Stream.of(PolicyKey.values())
+        Stream<Feature> ofKeys = Stream.of(PolicyKey.values())
                 .filter(key -> key.has(PolicyKey.Trait.REQUIRES_FLAG)
                         && policy.definition().containsKey(key.key()))
-                .map(key -> valueOf(Objects.requireNonNull(key.featureFlag()).toUpperCase(Locale.ROOT)))
-                .toList();
+                .map(key -> valueOf(Objects.requireNonNull(key.featureFlag()).toUpperCase(Locale.ROOT)));
+        return PolicyValues.hasText(policy.definition())
+                ? Stream.concat(ofKeys, Stream.of(POLICY_TEXT_VALUES)).toList()
+                : ofKeys.toList();
     }
 
     public static List<String> flags() {

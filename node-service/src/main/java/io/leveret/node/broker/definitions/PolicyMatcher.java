@@ -42,7 +42,7 @@ public final class PolicyMatcher {
     /** Caches each merged combination of policies, so that all queues with that combination share one instance. */
     private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
 
-    private record PolicyNames(List<String> stack, @Nullable String operatorPolicy) {}
+    private record PolicyNames(List<String> stack, @Nullable String operatorPolicy, boolean hasOwnDeadLetterExchange) {}
 
     /** Compiles the policies of one vhost. Unusable ones match nothing: see {@link PolicyDiagnostics}. */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
@@ -108,22 +108,27 @@ public final class PolicyMatcher {
         } else if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
             return EffectivePolicy.NONE.withMirroring(MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
+        boolean hasOwnDlx = queue.hasOwnDeadLetterExchange();
         // All releases must compute the same mirroring here, because it affects leader election.
         if (type.replicatesByMajority() || DelayQueue.hasMarker(queue)) {
-            EffectivePolicy effective = resolve(queue.name().value(), compiled -> compiled.queueTypes.contains(type));
+            EffectivePolicy effective = forQueue(queue.name().value(), type, hasOwnDlx);
             return effective.withMirroring(MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
-        EffectivePolicy effective = forQueue(queue.name().value());
+        EffectivePolicy effective = forQueue(queue.name().value(), QueueType.CLASSIC, hasOwnDlx);
         return queue.isExclusive() && effective.mirroring() != null ? effective.withMirroring(null) : effective;
     }
 
-    /** Returns the policy for a non-exclusive classic queue with this name. */
+    /** Returns the policy for a non-exclusive classic queue with this name and no arguments. */
     public EffectivePolicy forQueue(String queue) {
-        return resolve(queue, compiled -> compiled.queueTypes.contains(QueueType.CLASSIC));
+        return forQueue(queue, QueueType.CLASSIC, false);
+    }
+
+    private EffectivePolicy forQueue(String name, QueueType type, boolean hasOwnDlx) {
+        return resolve(name, hasOwnDlx, compiled -> compiled.queueTypes.contains(type));
     }
 
     public EffectivePolicy forExchange(String exchange) {
-        return resolve(exchange, compiled -> compiled.policy.applyTo().coversExchanges());
+        return resolve(exchange, false, compiled -> compiled.policy.applyTo().coversExchanges());
     }
 
     /** Returns all policies that match a queue, from the top. {@link PolicyInheritance#depth} of them apply. */
@@ -144,7 +149,7 @@ public final class PolicyMatcher {
         return matching;
     }
 
-    private EffectivePolicy resolve(String name, Predicate<Compiled> filter) {
+    private EffectivePolicy resolve(String name, boolean hasOwnDlx, Predicate<Compiled> filter) {
         List<PolicyDefinition> stack = stackOf(policies, name, filter);
         List<PolicyDefinition> operatorStack = stackOf(operatorPolicies, name, filter);
         PolicyDefinition operatorPolicy = operatorStack.isEmpty() ? null : operatorStack.get(0);
@@ -154,8 +159,8 @@ public final class PolicyMatcher {
             mergedPolicies.clear();
         }
         return mergedPolicies.computeIfAbsent(
-                new PolicyNames(names, operatorPolicy == null ? null : operatorPolicy.name()),
-                ignored -> EffectivePolicy.of(stack, operatorPolicy));
+                new PolicyNames(names, operatorPolicy == null ? null : operatorPolicy.name(), hasOwnDlx),
+                ignored -> EffectivePolicy.of(stack, operatorPolicy, hasOwnDlx));
     }
 
     /** Returns the matching policies from the top, down to the first that does not inherit. */
