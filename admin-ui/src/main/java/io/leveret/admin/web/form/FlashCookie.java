@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.Caller;
 import io.leveret.admin.cluster.ClusterSettings;
 import io.leveret.admin.security.CookieCipher;
 import io.leveret.admin.security.EncryptedCookie;
+import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.text.Json;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
@@ -33,6 +34,9 @@ final class FlashCookie implements FlashMapManager {
 
     /** Lifetime of the cookie. Much longer than a redirect takes, to allow for clock skew between instances. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
+
+    /** Browsers send this header when they prefetch or prerender a page. */
+    private static final String SPECULATIVE_LOAD_HEADER = "Sec-Purpose";
 
     private static final String RESULT_UNAVAILABLE =
             "Another admin has processed the form, and the result is too large to show here."
@@ -81,6 +85,9 @@ final class FlashCookie implements FlashMapManager {
 
     @Override
     public @Nullable FlashMap retrieveAndUpdate(HttpServletRequest request, HttpServletResponse response) {
+        if (!isShownToUser(request)) {
+            return null;
+        }
         FlashMap sessionFlash = sessionManager.retrieveAndUpdate(request, response);
         FlashPayload payload = readPayload(request).orElse(null);
         if (payload == null) {
@@ -93,6 +100,13 @@ final class FlashCookie implements FlashMapManager {
             flash.putIfAbsent("unfinished", RESULT_UNAVAILABLE);
         }
         return flash;
+    }
+
+    /** Whether the response becomes a page. Other requests, from any tab, must leave the attributes for that page. */
+    private static boolean isShownToUser(HttpServletRequest request) {
+        return !FragmentInterceptor.isFromScript(request)
+                && !request.getMethod().equals("HEAD")
+                && request.getHeader(SPECULATIVE_LOAD_HEADER) == null;
     }
 
     private Optional<FlashPayload> readPayload(HttpServletRequest request) {
