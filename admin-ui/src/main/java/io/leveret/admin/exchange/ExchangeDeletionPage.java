@@ -3,12 +3,14 @@ package io.leveret.admin.exchange;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
@@ -22,7 +24,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Deletes an exchange after a confirmation page that lists the bindings to be deleted with it. */
+/** Deletes an exchange after a confirmation page that lists the effects, and the bindings to be deleted with it. */
 @Page
 class ExchangeDeletionPage {
     private static final String PATH = "/exchange/delete";
@@ -46,22 +48,23 @@ class ExchangeDeletionPage {
         NoAccessException.requireVhostAccess(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeOperations.GET.at(in, name));
         Bindings bindings = bindings(in, name);
-        List<ExchangeView.Incoming> publishers = exchange.incoming();
         model.addAttribute("one", exchange);
         model.addAttribute("back", Paths.exchange(in, name));
         model.addAttribute("bindings", bindings.first());
         model.addAttribute("count", bindings.size());
         model.addAttribute("lost", Formats.count(bindings.size(), "binding"));
-        model.addAttribute("publishers", Formats.count(publishers == null ? 0 : publishers.size(), "open channel"));
+        model.addAttribute("publishers", publishers(exchange));
+        model.addAttribute("effects", effects(in, name));
         return "exchange/delete";
     }
 
-    /** Deletes the exchange, unless it has more bindings than the confirmation page showed ({@code seen}). */
+    /** Deletes the exchange, unless it has more bindings ({@code seen}) or effects ({@code agreed}) than were shown. */
     @PostMapping(PATH)
     String delete(
             @RequestParam String in,
             @RequestParam String name,
             @RequestParam(defaultValue = "0") int seen,
+            @RequestParam(defaultValue = "") String agreed,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.requireVhostAccess(frame.user(), in);
@@ -69,6 +72,10 @@ class ExchangeDeletionPage {
             int count = bindings(in, name).size();
             if (count > seen) {
                 flash.addFlashAttribute("refused", "Bindings were added in the meantime. Review them first.");
+                return "redirect:" + link(in, name);
+            }
+            if (!agreed.isEmpty() && !effects(in, name).isCoveredBy(agreed)) {
+                flash.addFlashAttribute("refused", "The effects have changed since you were asked. Review them again.");
                 return "redirect:" + link(in, name);
             }
             commands.apply(ExchangeOperations.DELETE.at(in, name).withFlag("if-unused", count == 0));
@@ -81,6 +88,17 @@ class ExchangeDeletionPage {
             flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/exchanges";
+    }
+
+    private EffectList effects(String vhost, String name) {
+        return EffectList.ofDeletion(queries, DeletionOperations.EXCHANGE.at(vhost, name));
+    }
+
+    private static String publishers(ExchangeView exchange) {
+        List<ExchangeView.Incoming> channels = exchange.incoming();
+        return channels == null || channels.isEmpty()
+                ? ""
+                : Formats.count(channels.size(), "open channel") + " published to it.";
     }
 
     /** The total number of bindings from and to an exchange, and the first few for display. */

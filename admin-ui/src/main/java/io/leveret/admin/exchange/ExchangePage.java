@@ -13,6 +13,7 @@ import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
@@ -24,6 +25,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
@@ -188,9 +190,12 @@ class ExchangePage {
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
-        Confirmation.forUnbind(name, destination, Paths.exchange(vhost, name)).requireConfirmed(fields);
-        commands.apply(BindingOperations.UNBIND.at(
-                vhost, name, targetKind(fields), destination, fields.getOrDefault("key", "~")));
+        String kind = targetKind(fields);
+        String key = fields.getOrDefault("key", "~");
+        EffectList effects = EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, name, kind, destination, key));
+        Confirmation.of("Unbind " + destination + " from " + name + "?", effects, "Unbind", Paths.exchange(vhost, name))
+                .requireConfirmed(fields);
+        commands.apply(BindingOperations.UNBIND.at(vhost, name, kind, destination, key));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 

@@ -5,11 +5,13 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ParameterOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.control.Value;
@@ -68,10 +70,11 @@ class FederationPages {
                 case "delete" -> {
                     Confirmation.of(
                                     "Delete upstream " + Formats.qualified(name, vhost) + "?",
-                                    "All its federation links stop. Messages that the upstream holds for federated exchanges are deleted, "
+                                    "Messages that the other broker holds for federated exchanges are deleted, "
                                             + "unless resource-cleanup-mode is never.",
                                     "Delete upstream",
                                     "/federation")
+                            .withEffects(EffectList.ofDeletion(queries, DeletionOperations.PARAMETER.at("federation-upstream", vhost, name)))
                             .requireConfirmed(fields);
                     commands.apply(ParameterOperations.CLEAR.at("federation-upstream", vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");

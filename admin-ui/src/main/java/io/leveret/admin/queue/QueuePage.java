@@ -15,6 +15,7 @@ import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ConsumerRow;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.OutcomePanel;
@@ -25,6 +26,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.MessageOperations;
 import io.leveret.model.api.PolicyOperations;
@@ -287,8 +289,11 @@ class QueuePage {
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
-        Confirmation.forUnbind(source, name, Paths.queue(vhost, name)).requireConfirmed(fields);
-        commands.apply(BindingOperations.UNBIND.at(vhost, source, "q", name, fields.getOrDefault("key", "~")));
+        String key = fields.getOrDefault("key", "~");
+        EffectList effects = EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, source, "q", name, key));
+        Confirmation.of("Unbind " + name + " from " + source + "?", effects, "Unbind", Paths.queue(vhost, name))
+                .requireConfirmed(fields);
+        commands.apply(BindingOperations.UNBIND.at(vhost, source, "q", name, key));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
     }
 
@@ -301,6 +306,15 @@ class QueuePage {
     }
 
     private String delete(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
+        if (Confirmation.needsPrompt(fields)) {
+            Confirmation.of(
+                            "Delete queue " + Formats.qualified(name, vhost) + "?",
+                            EffectList.ofDeletion(queries, DeletionOperations.QUEUE.at(vhost, name)),
+                            "Delete queue",
+                            Paths.queue(vhost, name))
+                    .withNameToType(name)
+                    .requireConfirmed(fields);
+        }
         if (!checkConfirmation(name, fields, flash)) {
             return "redirect:" + Paths.queue(vhost, name);
         }

@@ -5,11 +5,13 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.api.BridgeOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ParameterOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.control.Value;
@@ -71,10 +73,10 @@ class ShovelPages {
                 case "delete" -> {
                     Confirmation.of(
                                     "Delete shovel " + Formats.qualified(name, vhost) + "?",
-                                    "It moves no more messages, and History does not keep the passwords of its URIs. "
-                                            + "To stop it for a while, pause it.",
+                                    "History does not keep the passwords of its URIs. To stop it for a while, pause it.",
                                     "Delete shovel",
                                     "/shovels")
+                            .withEffects(EffectList.ofDeletion(queries, DeletionOperations.PARAMETER.at("shovel", vhost, name)))
                             .requireConfirmed(fields);
                     commands.apply(ParameterOperations.CLEAR.at("shovel", vhost, name));
                     flashSuccess(flash, name, "is deleted");

@@ -5,10 +5,12 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.PermissionOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.api.UserOperations;
@@ -176,6 +178,7 @@ class UserPages {
                         "The user’s password and permissions are deleted, and cannot be restored.",
                         "Delete user",
                         "/users")
+                .withEffects(EffectList.ofDeletion(queries, DeletionOperations.USER.at(name)))
                 .requireConfirmed(fields);
         commands.apply(UserOperations.DELETE.at(name));
         flash.addFlashAttribute("done", "User " + name + " is deleted.");
@@ -185,7 +188,7 @@ class UserPages {
         String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
                         "Clear the permission of " + Formats.qualified(name, vhost) + "?",
-                        "The user’s clients can no longer use this virtual host.",
+                        EffectList.ofDeletion(queries, DeletionOperations.PERMISSION.at(vhost, name)),
                         "Clear permission",
                         returnPath(fields))
                 .requireConfirmed(fields);
@@ -197,7 +200,7 @@ class UserPages {
         String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
                         "Clear all topic permissions of " + Formats.qualified(name, vhost) + "?",
-                        "The user may then use every routing key, at all topic exchanges there.",
+                        EffectList.ofDeletion(queries, DeletionOperations.TOPIC_PERMISSIONS.at(vhost, name)),
                         "Clear topic permissions",
                         returnPath(fields))
                 .requireConfirmed(fields);

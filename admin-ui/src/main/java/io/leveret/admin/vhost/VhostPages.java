@@ -5,9 +5,11 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.Tag;
 import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.VhostDeclaration;
@@ -50,6 +52,9 @@ class VhostPages {
         String name = fields.getOrDefault("name", "");
         try {
             if ("delete".equals(fields.get("do"))) {
+                if (Confirmation.needsPrompt(fields)) {
+                    confirmDeletion(name, fields);
+                }
                 if (!name.equals(fields.get("confirm"))) {
                     flash.addFlashAttribute("refused", "The typed name is not the virtual host's name.");
                     return "redirect:/vhosts";
@@ -78,5 +83,16 @@ class VhostPages {
             flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:" + Paths.returnPath(fields, name, "/vhosts");
+    }
+
+    private void confirmDeletion(String name, Map<String, String> fields) {
+        Confirmation.of(
+                        "Delete virtual host " + name + "?",
+                        "Its queues, exchanges, policies and permissions are deleted with it, and cannot be restored.",
+                        "Delete virtual host",
+                        "/vhosts")
+                .withEffects(EffectList.ofDeletion(queries, DeletionOperations.VHOST.at(name)))
+                .withNameToType(name)
+                .requireConfirmed(fields);
     }
 }

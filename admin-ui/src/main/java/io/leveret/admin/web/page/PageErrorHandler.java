@@ -9,11 +9,15 @@ import io.leveret.admin.sso.ProviderException;
 import io.leveret.admin.web.text.ErrorMessages;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.ModelAndView;
 
 /** Renders an error page when a request fails, and the {@link Confirmation} page when one is required. */
@@ -30,9 +34,13 @@ class PageErrorHandler {
     ModelAndView showConfirmation(Confirmation.ConfirmationRequiredException e, HttpServletRequest request) {
         Map<String, String> fields = new LinkedHashMap<>();
         request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
-        fields.remove("_csrf");
-        return new ModelAndView(
-                "question", Map.of("question", e.confirmation(), "fields", fields, "action", RequestPaths.of(request)));
+        boolean isRepeated = Confirmation.isConfirmed(fields);
+        List.of("_csrf", "confirmed", "confirm", Confirmation.AGREED).forEach(fields::remove);
+        return new ModelAndView("question")
+                .addObject("question", e.confirmation())
+                .addObject("fields", fields)
+                .addObject("isRepeated", isRepeated)
+                .addObject("action", RequestPaths.of(request));
     }
 
     @ExceptionHandler
@@ -96,6 +104,12 @@ class PageErrorHandler {
     private static ModelAndView errorPage(int status, String title, String text) {
         ModelAndView page = new ModelAndView("problem", Map.of("title", title, "text", text));
         page.setStatus(HttpStatus.valueOf(status));
+        // This page replaces the one that would have shown the result of the last form.
+        if (RequestContextHolder.currentRequestAttributes()
+                        .getAttribute(DispatcherServlet.INPUT_FLASH_MAP_ATTRIBUTE, RequestAttributes.SCOPE_REQUEST)
+                instanceof Map<?, ?> flash) {
+            List.of("done", "doneEffects", "refused", "unfinished").forEach(name -> page.addObject(name, flash.get(name)));
+        }
         return page;
     }
 }
