@@ -77,7 +77,7 @@ class DefinitionsApi {
             throw ApiException.badRequest(
                     "send the definitions as the body, as with curl --data-binary @definitions.json");
         }
-        return new PlanRequest(body, vhost == null ? "" : vhost, prune);
+        return new PlanRequest(body, vhost == null ? "" : vhost, prune, "failed_to_parse_json");
     }
 
     @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})

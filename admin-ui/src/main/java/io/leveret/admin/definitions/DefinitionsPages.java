@@ -2,26 +2,21 @@ package io.leveret.admin.definitions;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.definitions.Upload.Source;
+import io.leveret.admin.definitions.Upload.Step;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.web.api.ApiException;
-import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
-import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsView;
-import io.leveret.model.view.ImportReport;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.UUID;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -30,38 +25,45 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
-import tools.jackson.databind.JsonNode;
 
-/** The Admin &gt; Definitions page, which exports all definitions to a file and imports them from one. */
+/**
+ * The Admin &gt; Definitions page, which exports definitions, and plans, applies or imports an uploaded file. Each upload
+ * has its own URL, so that several tabs can work on different files.
+ */
 @Page
 class DefinitionsPages {
     private static final int REFRESH_SECONDS = 2;
+    private static final String REDIRECT = "redirect:/definitions";
+    private static final String UNAVAILABLE = "This upload is no longer available. Upload the file again.";
 
     private final BrokerQueries queries;
-    private final BrokerCommands commands;
-    private final BackgroundImports imports;
+    private final UploadStore uploads;
+    private final UploadSteps steps;
 
-    /** The last plan that was shown. Only one is kept, because its file may be large. */
-    private final AtomicReference<@Nullable PendingPlan> pendingPlan = new AtomicReference<>();
-
-    private record PendingPlan(String user, String id, PlanRequest request) {}
-
-    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports imports) {
-        this.imports = imports;
+    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, UploadStore uploads) {
         this.queries = queries;
-        this.commands = commands;
+        this.uploads = uploads;
+        this.steps = new UploadSteps(queries, commands);
     }
 
+    /** Shows the named upload, or else the user's latest. */
     @GetMapping("/definitions")
     @RequiresTag(Tag.ADMINISTRATOR)
     String page(
-            @ModelAttribute("frame") PageFrame frame, Model model, SignedInUser user, HttpServletResponse response) {
-        model.addAllAttributes(imports.takeOutcome(user.identity()));
-        boolean hasPendingImport = imports.hasImportFor(user.identity());
-        if (hasPendingImport) {
+            @RequestParam(name = "upload", defaultValue = "") String id,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model,
+            SignedInUser user,
+            HttpServletResponse response) {
+        Upload upload = uploads.findLatest(user.identity(), each -> id.isEmpty() || each.id().equals(id))
+                .orElse(null);
+        boolean isRunning = upload != null && upload.isRunning();
+        if (isRunning) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
-        model.addAttribute("awaited", hasPendingImport);
+        model.addAttribute("upload", upload);
+        model.addAttribute("isMissing", upload == null && !id.isEmpty());
+        model.addAttribute("awaited", isRunning);
         model.addAttribute("imports", DefinitionsUpload.importsInProgress(queries));
         model.addAttribute("vhosts", frame.vhosts());
         model.addAttribute("kinds", DefinitionsPlan.PRUNABLE_KINDS);
@@ -80,19 +82,20 @@ class DefinitionsPages {
         return DefinitionsApi.fileResponse(queries.get(call.withFlag("stable", stable)), name, stable);
     }
 
+    /** Imports a file without a plan. The page has no form for this, but scripts may post to it. */
     @PostMapping("/definitions")
     @RequiresTag(Tag.ADMINISTRATOR)
     String importDefinitions(
             @RequestParam MultipartFile file,
             @RequestParam(defaultValue = "") String into,
             @RequestParam(name = "dry-run", defaultValue = "false") boolean isDryRun,
-            @ModelAttribute("frame") PageFrame frame,
             SignedInUser user,
             RedirectAttributes flash)
             throws IOException {
-        byte[] bytes = file.getBytes();
-        String name = String.valueOf(file.getOriginalFilename());
-        return start(user, flash, () -> runImport(name, bytes, into, isDryRun));
+        Source source = toSource(file, into, "");
+        return isDryRun
+                ? startUpload(user, source, Step.DRY_RUN, () -> steps.dryRun(source), flash)
+                : startUpload(user, source, Step.IMPORT, () -> steps.importFile(source), flash);
     }
 
     @PostMapping("/definitions/plan")
@@ -104,71 +107,90 @@ class DefinitionsPages {
             SignedInUser user,
             RedirectAttributes flash)
             throws IOException {
-        PlanRequest request = new PlanRequest(file.getBytes(), into, prune);
-        return start(
-                user,
-                flash,
-                () -> toOutcome(() -> {
-                    DefinitionsPlan plan = request.plan(queries);
-                    pendingPlan.set(new PendingPlan(user.identity(), plan.id(), request));
-                    return plan;
-                }));
+        Source source = toSource(file, into, prune);
+        return startUpload(user, source, Step.PLAN, () -> steps.plan(source), flash);
     }
 
     @PostMapping("/definitions/apply")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String apply(@RequestParam(defaultValue = "") String plan, SignedInUser user, RedirectAttributes flash) {
-        PendingPlan pending = pendingPlan.get();
-        if (pending == null
-                || !pending.user.equals(user.identity())
-                || !pending.id.equals(plan)
-                || !pendingPlan.compareAndSet(pending, null)) {
-            flash.addFlashAttribute("refused", "This plan is no longer available. Upload the file again.");
-            return "redirect:/definitions";
+    String apply(
+            @RequestParam(defaultValue = "") String plan,
+            @RequestParam(name = "upload", defaultValue = "") String id,
+            SignedInUser user,
+            RedirectAttributes flash) {
+        Upload upload = uploads.findLatest(
+                        user.identity(), each -> id.isEmpty() ? each.hasPlan(plan) : each.id().equals(id))
+                .orElse(null);
+        if (upload == null) {
+            return refuse(REDIRECT, UNAVAILABLE, flash);
         }
-        return start(user, flash, () -> toOutcome(() -> pending.request.apply(commands, plan)));
+        if (upload.hasPlan(plan)) {
+            return startStep(upload, Step.APPLY, () -> steps.apply(upload.source(), plan), flash);
+        }
+        return showCurrentStep(upload, flash);
     }
 
-    private static Map<String, Object> toOutcome(Supplier<DefinitionsPlan> request) {
-        try {
-            return Map.of("plan", request.get());
-        } catch (ApiException | BrokerRefusedException e) {
-            return Map.of("planError", String.valueOf(e.getMessage()).lines().toList());
+    /** Runs another step on a file that is already uploaded, or discards it. */
+    @PostMapping("/definitions/step")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String step(
+            @RequestParam(name = "upload", defaultValue = "") String id,
+            @RequestParam(name = "do", defaultValue = "") String action,
+            @RequestParam(defaultValue = "") String agreed,
+            SignedInUser user,
+            RedirectAttributes flash) {
+        Upload upload = uploads.findLatest(user.identity(), each -> each.id().equals(id))
+                .orElse(null);
+        if (upload == null) {
+            return action.equals("close") ? REDIRECT : refuse(REDIRECT, UNAVAILABLE, flash);
         }
+        Source source = upload.source();
+        return switch (action) {
+            case "close" -> {
+                uploads.remove(id);
+                yield REDIRECT;
+            }
+            case "plan" -> startStep(upload, Step.PLAN, () -> steps.plan(source), flash);
+            case "dry-run" -> startStep(upload, Step.DRY_RUN, () -> steps.dryRun(source), flash);
+            case "import" ->
+                upload.canImport()
+                        ? startStep(upload, Step.IMPORT, () -> steps.importIfCovered(source, agreed), flash)
+                        : showCurrentStep(upload, flash);
+            default -> refuse(redirectTo(upload), "There is no such action.", flash);
+        };
     }
 
-    private String start(SignedInUser user, RedirectAttributes flash, Supplier<Map<String, Object>> task) {
-        if (!imports.start(user.identity(), task)) {
-            flash.addFlashAttribute(
-                    "refused", "Another import is in progress. Upload the file again when it has finished.");
-        }
-        return "redirect:/definitions";
+    private static Source toSource(MultipartFile file, String vhost, String prune) throws IOException {
+        return new Source(String.valueOf(file.getOriginalFilename()), file.getBytes(), vhost, prune);
     }
 
-    private Map<String, Object> runImport(String name, byte[] file, String vhost, boolean isDryRun) {
-        try {
-            DefinitionsUpload upload = new DefinitionsUpload(
-                    vhost,
-                    JsonBody.withRawElements(file, "the file is not JSON").fields());
-            ImportReport report = isDryRun ? upload.dryRun(queries) : applyImport(upload);
-            String format = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
-            return Map.of("done", format.formatted(name, report.summary()), "report", report);
-        } catch (ApiException e) {
-            return Map.of("refused", String.valueOf(e.getMessage()));
-        } catch (BrokerRefusedException e) {
-            JsonNode report = Json.parse(e.body()).path("report");
-            return report.isObject()
-                    ? Map.of(
-                            "refused",
-                            "Correct the refused objects in the report below.",
-                            "report",
-                            Json.fromTree(report, ImportReport.class))
-                    : Map.of("refused", String.valueOf(e.getMessage()));
-        }
+    private String startUpload(
+            SignedInUser user, Source source, Step step, Supplier<UploadResult> task, RedirectAttributes flash) {
+        Upload upload = new Upload(UUID.randomUUID().toString(), user.identity(), source, step, null);
+        return uploads.start(null, upload, task)
+                ? redirectTo(upload)
+                : refuse(REDIRECT, "Another import is in progress. Upload the file again when it has finished.", flash);
     }
 
-    private ImportReport applyImport(DefinitionsUpload upload) {
-        return Json.fromTree(
-                Json.parse(commands.apply(upload.importWithReport()).body()), ImportReport.class);
+    private String startStep(Upload upload, Step step, Supplier<UploadResult> task, RedirectAttributes flash) {
+        return upload.isRunning() || uploads.start(upload, upload.startStep(step), task)
+                ? redirectTo(upload)
+                : refuse(redirectTo(upload), "Another import is in progress. Try again when it has finished.", flash);
+    }
+
+    /** Handles a button of an earlier step. After a double click the change is under way, which is not an error. */
+    private static String showCurrentStep(Upload upload, RedirectAttributes flash) {
+        return upload.step().isPreview()
+                ? refuse(redirectTo(upload), "That preview is no longer available. This is the current one.", flash)
+                : redirectTo(upload);
+    }
+
+    private static String redirectTo(Upload upload) {
+        return "redirect:" + upload.path();
+    }
+
+    private static String refuse(String redirect, String reason, RedirectAttributes flash) {
+        flash.addFlashAttribute("refused", reason);
+        return redirect;
     }
 }

@@ -17,16 +17,21 @@ final class PlanRequest {
     private final byte[] file;
     private final String vhost;
     private final String prune;
+    private final String syntaxError;
 
-    /** An empty {@code vhost} means the whole cluster. {@code prune} has comma-separated kinds. */
-    PlanRequest(byte[] file, String vhost, String prune) {
+    /**
+     * An empty {@code vhost} means the whole cluster. {@code prune} has comma-separated kinds, and {@code syntaxError}
+     * starts the message for a file that is not JSON.
+     */
+    PlanRequest(byte[] file, String vhost, String prune, String syntaxError) {
         this.file = file;
         this.vhost = vhost;
         this.prune = prune;
+        this.syntaxError = syntaxError;
     }
 
     JsonBody parse() {
-        return JsonBody.withRawElements(file, "failed_to_parse_json");
+        return JsonBody.withRawElements(file, syntaxError);
     }
 
     DefinitionsPlan plan(BrokerQueries queries) {

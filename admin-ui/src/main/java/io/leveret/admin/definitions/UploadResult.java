@@ -1,0 +1,45 @@
+package io.leveret.admin.definitions;
+
+import io.leveret.admin.web.page.EffectList;
+import io.leveret.model.view.DefinitionsPlan;
+import io.leveret.model.view.ImportReport;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a step on an uploaded file.
+ *
+ * @param errors the lines of the reason for a failure; empty if the step has succeeded
+ * @param isOutcomeUnknown whether the change was sent, but no response arrived
+ */
+public record UploadResult(
+        @Nullable DefinitionsPlan plan, @Nullable ImportReport report, List<String> errors, boolean isOutcomeUnknown) {
+
+    static UploadResult of(DefinitionsPlan plan) {
+        return new UploadResult(plan, null, List.of(), false);
+    }
+
+    static UploadResult of(ImportReport report) {
+        return new UploadResult(null, report, List.of(), false);
+    }
+
+    static UploadResult refused(ImportReport report) {
+        return new UploadResult(null, report, List.of("Correct the refused objects in the report below."), false);
+    }
+
+    static UploadResult failed(String reason) {
+        return new UploadResult(null, null, reason.isBlank() ? List.of("No reason was given.") : reason.lines().toList(), false);
+    }
+
+    static UploadResult unknown(String reason) {
+        return new UploadResult(null, null, List.of(reason), true);
+    }
+
+    public EffectList effects() {
+        if (plan != null) {
+            return EffectList.of(plan.effects());
+        }
+        return EffectList.of(report == null ? List.of() : Objects.requireNonNullElse(report.effects(), List.of()));
+    }
+}
