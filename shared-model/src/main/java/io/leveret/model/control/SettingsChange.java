@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * One effect of a change of the definitions, which is the same for a group of objects.
  *
  * @param vhost the vhost of the group; empty for an effect on users that concerns no single vhost
- * @param kind {@code queue}, {@code exchange}, {@code policy}, {@code operator_policy}, {@code shovel}, {@code user} or
- *     {@code vhost}
+ * @param kind {@code queue}, {@code exchange}, {@code policy}, {@code operator_policy}, {@code shovel},
+ *     {@code federation_link}, {@code user} or {@code vhost}
  * @param effect {@code lost}, {@code changed} or {@code gained} for keys; {@code unroutable} if dead letters would
  *     reach no other queue, or an alternate exchange leads to none; otherwise {@code deleted}, {@code ineffective} or
  *     {@code affected}
@@ -44,6 +44,7 @@ public record SettingsChange(
     public static final String POLICY = "policy";
     public static final String OPERATOR_POLICY = "operator_policy";
     public static final String SHOVEL = "shovel";
+    public static final String FEDERATION_LINK = "federation_link";
     public static final String USER = "user";
     public static final String VHOST = "vhost";
 

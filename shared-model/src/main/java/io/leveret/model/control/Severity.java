@@ -34,6 +34,6 @@ public enum Severity {
 
     /** Whether a page asks for confirmation before it makes a change with such an effect. */
     public boolean needsConfirmation() {
-        return isAtLeast(LESS_PROTECTION);
+        return this != INFO;
     }
 }
