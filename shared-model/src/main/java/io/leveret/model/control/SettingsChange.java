@@ -81,6 +81,19 @@ public record SettingsChange(
         return isRisky ? Severity.MESSAGE_LOSS : Severity.INFO;
     }
 
+    /** Returns the heading for the severity. A node before release 1.4.0 reports only whether an effect is risky. */
+    public String label() {
+        if (behaviour == null) {
+            return isRisky ? "Risk" : "Effect";
+        }
+        return severity.label();
+    }
+
+    /** Returns the names to show with the sentence, which is none if it already quotes them all. */
+    public List<String> namesBeyondSentence() {
+        return names.stream().allMatch(name -> sentence.contains("'" + name + "'")) ? List.of() : names;
+    }
+
     public boolean has(Behaviour expected) {
         return expected.code().equals(behaviour);
     }

@@ -34,29 +34,22 @@ public record EffectList(List<SettingsChange> effects, int omitted, String unkno
 
     /** One effect, formatted for display. */
     public record Row(SettingsChange effect) {
-        /** Returns the label of the severity. An older node reports only whether an effect is risky. */
         public Pill severity() {
-            if (effect.behaviour() == null) {
-                return effect.isRisky() ? Pill.of("warn", "Risk") : Pill.of("", "Effect");
-            }
             String kind =
                     switch (effect.severity()) {
                         case MESSAGE_LOSS, OUTAGE -> "bad";
                         case LESS_PROTECTION, INEFFECTIVE -> "warn";
                         case INFO -> "";
                     };
-            return Pill.of(kind, effect.severity().label());
+            return Pill.of(kind, effect.label());
         }
 
         public String sentence() {
             return effect.sentence() + ".";
         }
 
-        /** Returns the names of the affected objects, unless the sentence already quotes each of them. */
         public List<String> names() {
-            return effect.names().stream().allMatch(name -> effect.sentence().contains("'" + name + "'"))
-                    ? List.of()
-                    : effect.names();
+            return effect.namesBeyondSentence();
         }
 
         /** Returns a text such as "and 1,990 more" if {@link #names()} is incomplete, and an empty string otherwise. */

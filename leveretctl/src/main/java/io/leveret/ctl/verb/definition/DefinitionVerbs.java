@@ -154,24 +154,15 @@ public final class DefinitionVerbs {
         List<SettingsChange> effects = Objects.requireNonNullElse(report.effects(), List.of());
         if (call.has("dry-run") || call.has("report")) {
             report.objects().forEach(object -> call.print(object.line()));
-            printEffects(call, effects);
+            EffectFormatter.ANY_VHOST.lines(effects).forEach(call::print);
             call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
                     + report.summary() + ".");
         } else {
             report.remarks().forEach(call::printInfo);
-            effects.stream()
-                    .filter(SettingsChange::isRisky)
-                    .forEach(effect -> call.warn("in vhost '" + effect.vhost() + "', " + effect.sentence() + "."));
+            EffectFormatter.ANY_VHOST.warnings(effects).forEach(call::warn);
             // Print RabbitMQ's message, which scripts expect, although the import has already completed.
             call.printInfo(
                     "Successfully started definition import. This process is asynchronous and can take some time.");
-        }
-    }
-
-    static void printEffects(Invocation call, List<SettingsChange> effects) {
-        for (SettingsChange effect : effects) {
-            call.print((effect.isRisky() ? "Risk" : "Effect") + " in vhost '" + effect.vhost() + "': "
-                    + effect.sentence() + ".");
         }
     }
 

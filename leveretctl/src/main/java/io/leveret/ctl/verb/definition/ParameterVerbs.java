@@ -58,24 +58,24 @@ public final class ParameterVerbs {
         call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
                 + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
         var request = ParameterOperations.SET.at(call.arg(0), call.vhost(), call.arg(1));
-        Response preview = isOperatorPolicy(call) && PolicyVerbs.parseJson(call.arg(2)) instanceof ObjectNode policy
-                ? PolicyVerbs.previewSave(call, PolicyOperations.OPERATOR, call.arg(1), policy)
-                : null;
+        List<String> warnings = isOperatorPolicy(call) && PolicyVerbs.parseJson(call.arg(2)) instanceof ObjectNode policy
+                ? PolicyPreviews.fetchWarnings(call, PolicyPreviews.ofSave(call, PolicyOperations.OPERATOR, call.arg(1), policy))
+                : List.of();
         call.request(request.withBody(valueBody(call.arg(2)))).bodyOrThrow(CtlException.noVhost(call.vhost()));
-        PolicyVerbs.warnAboutEffects(call, preview, call.arg(1));
+        warnings.forEach(call::warn);
         IneffectiveSettings.checkComponent(call.arg(0)).ifPresent(call::warn);
     }
 
     private static void clear(Invocation call) {
         call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
-        Response preview = isOperatorPolicy(call)
-                ? PolicyVerbs.requestPreview(
+        List<String> warnings = isOperatorPolicy(call)
+                ? PolicyPreviews.fetchWarnings(
                         call, PolicyOperations.OPERATOR.previewDeletion.at(call.vhost(), call.arg(1)))
-                : null;
+                : List.of();
         call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1)))
                 .bodyOrThrow("Parameter does not exist");
-        PolicyVerbs.warnAboutEffects(call, preview, call.arg(1));
+        warnings.forEach(call::warn);
     }
 
     private static boolean isOperatorPolicy(Invocation call) {

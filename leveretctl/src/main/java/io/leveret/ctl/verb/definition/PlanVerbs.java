@@ -135,7 +135,7 @@ public final class PlanVerbs {
         }
         plan.kept().forEach(line -> call.print("keep " + line));
         plan.notes().forEach(line -> call.print("Note: " + line));
-        DefinitionVerbs.printEffects(call, plan.effects());
+        EffectFormatter.ANY_VHOST.lines(plan.effects()).forEach(call::print);
         call.print(plan.changes().isEmpty() ? "No changes." : "Plan " + plan.id() + ": " + plan.summary() + ".");
     }
 }

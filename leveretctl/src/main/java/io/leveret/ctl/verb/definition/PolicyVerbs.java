@@ -21,8 +21,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -102,12 +100,11 @@ public final class PolicyVerbs {
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        Response preview = previewSave(call, kind, call.arg(0), body);
-        Response response = call.has("dry-run")
-                ? Objects.requireNonNull(preview)
-                : call.request(kind.save.at(call.vhost(), call.arg(0)).withBody(body));
-        response.requireFound(CtlException.noVhost(call.vhost()));
-        printResult(call, response, preview);
+        changeOrPreview(
+                call,
+                kind.save.at(call.vhost(), call.arg(0)).withBody(body),
+                PolicyPreviews.ofSave(call, kind, call.arg(0), body),
+                CtlException.noVhost(call.vhost()));
         IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
         IneffectiveSettings.checkClassicQueues(
                         body.path("apply-to").asString(),
@@ -116,26 +113,17 @@ public final class PolicyVerbs {
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
     }
 
-    static @Nullable Response previewSave(Invocation call, PolicyOperations kind, String name, ObjectNode body) {
-        ObjectNode policy = body.deepCopy().put("vhost", call.vhost()).put("name", name);
-        return requestPreview(call, kind.preview.at().withBody(policy));
-    }
-
-    /** Previews a policy change. Returns null on timeout, so that a hung node cannot block the change itself. */
-    static @Nullable Response requestPreview(Invocation call, Call<?> request) {
-        try {
-            Response preview = call.request(request);
-            if (preview.status() >= 500 && !call.has("dry-run")) {
-                call.warn("the effect on mirrors is unknown, because the preview failed: " + preview.reason());
-            }
-            return preview;
-        } catch (CtlException e) {
-            if (call.has("dry-run") || e.status() != CtlException.TIMED_OUT) {
-                throw e;
-            }
-            call.warn("the effect on mirrors is unknown, because the preview timed out.");
-            return null;
+    /** Makes a change and warns of its effects, or only prints the preview for a dry run. */
+    private static void changeOrPreview(Invocation call, Call<?> change, Call<?> preview, CtlException ifMissing) {
+        if (call.has("dry-run")) {
+            JsonNode result = call.request(preview).bodyOrThrow(ifMissing);
+            call.printInfo("Dry run: nothing was changed.");
+            call.printResult(PolicyPreviews.format(result), result);
+            return;
         }
+        List<String> warnings = PolicyPreviews.fetchWarnings(call, preview);
+        call.request(change).bodyOrThrow(ifMissing);
+        warnings.forEach(call::warn);
     }
 
     private static void warnAboutUnknownNodes(Invocation call, JsonNode policyNodes) {
@@ -152,22 +140,6 @@ public final class PolicyVerbs {
                         "Warning: this cluster has no node " + name + ". It has " + String.join(", ", members)));
     }
 
-    private static void printResult(Invocation call, Response response, @Nullable Response preview) {
-        JsonNode result = response.bodyOrThrow();
-        if (call.has("dry-run")) {
-            call.printInfo("Dry run: nothing was changed.");
-            call.printResult(PolicyPreviewFormatter.format(result), result);
-        } else {
-            warnAboutEffects(call, preview, call.arg(0));
-        }
-    }
-
-    static void warnAboutEffects(Invocation call, @Nullable Response preview, String name) {
-        if (preview != null) {
-            PolicyPreviewFormatter.warnings(preview.body(), name).forEach(call::warn);
-        }
-    }
-
     public static JsonNode parseJson(String json) {
         try {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));
@@ -179,16 +151,14 @@ public final class PolicyVerbs {
 
     private static void clear(Invocation call, PolicyOperations kind, String label) {
         call.requireRunning();
-        Response preview = requestPreview(call, kind.previewDeletion.at(call.vhost(), call.arg(0)));
-        Response response;
-        if (call.has("dry-run")) {
-            response = Objects.requireNonNull(preview);
-        } else {
+        if (!call.has("dry-run")) {
             call.printInfo("Clearing " + label + " \"" + call.arg(0) + "\" on vhost \"" + call.vhost() + "\" ...");
-            response = call.request(kind.delete.at(call.vhost(), call.arg(0)));
         }
-        response.requireFound(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
-        printResult(call, response, preview);
+        changeOrPreview(
+                call,
+                kind.delete.at(call.vhost(), call.arg(0)),
+                kind.previewDeletion.at(call.vhost(), call.arg(0)),
+                CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
     }
 
     private static void list(Invocation call, PolicyOperations kind, String label) {

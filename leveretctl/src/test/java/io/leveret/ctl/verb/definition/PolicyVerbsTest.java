@@ -4,10 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands for policies. */
 class PolicyVerbsTest extends CtlTest {
+    private static final String EFFECTS = """
+            {"vhost":"/","behaviour":"drops_oldest","severity":"message_loss","risky":true,"count":12,"names":["a","b"],
+             "sentence":"12 queues will drop their oldest messages"},
+            {"vhost":"/","behaviour":"policy_partly_applied","severity":"ineffective","risky":false,"count":1,"names":["p"],
+             "sentence":"Policy 'p' applies to 2 of 3 queues"},
+            {"vhost":"/","behaviour":"moves_leader","severity":"info","risky":false,"count":1,"names":["q"],
+             "sentence":"The leader of 'q' moves"}""";
+    private static final String WARNINGS = """
+            Warning: Loses messages: 12 queues will drop their oldest messages. (a, b and 10 more)
+            Warning: Does not apply: Policy 'p' applies to 2 of 3 queues.
+            """;
+
+    @BeforeEach
+    void previewNoEffects() {
+        answers.put("POST /policies/preview", "200 {\"changes\":[]}");
+    }
 
     @Test
     void setPolicyPrintsAMessage() {
@@ -59,7 +76,8 @@ class PolicyVerbsTest extends CtlTest {
 
     @Test
     void aDryRunOnlyAsksForAPreview() {
-        String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"limited\":0,"
+        String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"winning_priority\":2,"
+                + "\"changes\":[" + EFFECTS + "],"
                 + "\"queues\":[{\"name\":\"q\",\"before\":[\"a\",\"b\"],\"after\":[\"a\"]}]}";
         answers.put("POST /policies/preview", preview);
         answers.put("GET /operator-policies/%2F/p/deletion", preview);
@@ -68,6 +86,10 @@ class PolicyVerbsTest extends CtlTest {
                 Queues that match: 3
                 Queues that the policy applies to: 2
                 Mirrors that would be dropped: 1
+                Loses messages: 12 queues will drop their oldest messages. (a, b and 10 more)
+                Does not apply: Policy 'p' applies to 2 of 3 queues.
+                Information: The leader of 'q' moves.
+                With --priority 2, the policy applies to all queues that it matches.
                 q: [a, b] -> [a]
                 """;
 
@@ -140,14 +162,13 @@ class PolicyVerbsTest extends CtlTest {
 
     @Test
     void previewsOperatorPolicyChangedAsParameter() {
-        String preview = """
-                200 {"changes":[{"effect":"lost","risky":true,"keys":[],"sentence":"1 queue loses ha-mode"}]}""";
+        String preview = "200 {\"changes\":[" + EFFECTS + "]}";
         answers.put("PUT /parameters/operator_policy/%2F/p", "204");
         answers.put("DELETE /parameters/operator_policy/%2F/p", "204");
         answers.put("POST /operator-policies/preview", preview);
         answers.put("GET /operator-policies/%2F/p/deletion", preview);
 
-        Run expected = new Run(0, "", "Warning: 1 queue loses ha-mode.\n");
+        Run expected = new Run(0, "", WARNINGS);
         assertThat(run("set_parameter", "-q", "operator_policy", "p", "{}")).isEqualTo(expected);
         assertThat(run("clear_parameter", "-q", "operator_policy", "p")).isEqualTo(expected);
     }
@@ -163,13 +184,31 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
-    void warnsOfALimitOnlyIfAnotherPolicyAddsIt() {
-        answers.put("PUT /policies/%2F/ttl", "204");
-        answers.put("PUT /policies/%2F/other", "204");
-        answers.put("POST /policies/preview", """
-                200 {"changes":[{"effect":"gained","risky":true,"keys":[{"new_policy":"ttl"}],"sentence":"A TTL"}]}""");
+    void warnsOfEveryEffectAboveInformationOnlyAfterTheChangeIsMade() {
+        answers.put("PUT /policies/%2F/p", "204");
+        answers.put("POST /policies/preview", "200 {\"changes\":[" + EFFECTS + "]}");
 
-        assertThat(run("set_policy", "-q", "ttl", "q", "{}")).isEqualTo(new Run(0, "", ""));
-        assertThat(run("set_policy", "-q", "other", "q", "{}")).isEqualTo(new Run(0, "", "Warning: A TTL.\n"));
+        assertThat(run("set_policy", "-q", "p", "q", "{}")).isEqualTo(new Run(0, "", WARNINGS));
+        assertThat(run("set_policy", "-q", "refused", "q", "{}").err()).doesNotContain("Warning");
+    }
+
+    @Test
+    void aRefusedPreviewLeavesTheEffectsUnknownAndTheCommandSuccessful() {
+        answers.put("DELETE /policies/%2F/p", "204");
+        answers.put("GET /policies/%2F/p/deletion", "400 {\"reason\":\"too costly\"}");
+
+        assertThat(run("clear_policy", "-q", "p"))
+                .isEqualTo(new Run(0, "", "Warning: The effects are unknown, because the preview failed: too costly\n"));
+    }
+
+    @Test
+    void saysWhatAnEarlierReleaseCannotReport() {
+        answers.put("PUT /policies/%2F/p", "204");
+        answers.put("POST /policies/preview", """
+                200 {"changes":[{"vhost":"/","risky":true,"count":1,"names":["q"],"sentence":"1 queue loses ha-mode"}]}""");
+
+        assertThat(run("set_policy", "-q", "p", "q", "{}").err())
+                .startsWith("Warning: Risk: 1 queue loses ha-mode. (q)\n")
+                .endsWith("Other effects are unknown.\n");
     }
 }

@@ -1,0 +1,105 @@
+package io.leveret.ctl.verb.definition;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Response;
+import io.leveret.ctl.client.CtlException;
+import io.leveret.ctl.command.Invocation;
+import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.model.api.Operation.Call;
+import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.control.SettingsChange;
+import io.leveret.model.control.Severity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Requests a node's preview of a policy change, and turns it into warnings or the text of a dry run. */
+final class PolicyPreviews {
+    /** The fields that state the extent of a change, with their labels. */
+    private static final List<Map.Entry<String, String>> PLACEMENT_COUNTS = List.of(
+            Map.entry("leaders_moved", "Leaders that would move"),
+            Map.entry("mirrors_added", "Mirrors that would be added"),
+            Map.entry("bytes_to_copy", "Bytes to copy"),
+            Map.entry("mirrors_dropped", "Mirrors that would be dropped"));
+
+    private static final String NOT_REPORTED = "The effects are unknown, because the node runs an earlier release.";
+
+    private PolicyPreviews() {}
+
+    static Call<?> ofSave(Invocation call, PolicyOperations kind, String name, ObjectNode body) {
+        return kind.preview.at().withBody(body.deepCopy().put("vhost", call.vhost()).put("name", name));
+    }
+
+    /** Returns the warnings to print after the change is made. A failure is one of them, and never stops the change. */
+    static List<String> fetchWarnings(Invocation call, Call<?> request) {
+        Response response;
+        try {
+            response = call.request(request);
+        } catch (CtlException e) {
+            String cause = e.status() == CtlException.TIMED_OUT ? "timed out." : "got no response.";
+            return List.of("The effects are unknown, because the preview " + cause);
+        }
+        if (!response.isOk()) {
+            return List.of("The effects are unknown, because the preview failed: " + response.reason());
+        }
+        JsonNode preview = response.body();
+        // Mapping to records starts Jackson's mapper, which takes longer than the rest of the command.
+        Stream<JsonNode> changes = preview.path("changes").values().stream()
+                .filter(change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
+        List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(toEffects(changes)));
+        warnings.addAll(remarks(preview));
+        return warnings;
+    }
+
+    /** Formats the result of a dry run. */
+    static String format(JsonNode preview) {
+        List<String> lines = new ArrayList<>();
+        lines.add("Queues that match: " + preview.path("matched").asLong(0));
+        lines.add("Queues that the policy applies to: " + preview.path("applied").asLong(0));
+        for (Map.Entry<String, String> entry : PLACEMENT_COUNTS) {
+            long count = preview.path(entry.getKey()).asLong(0);
+            if (count > 0) {
+                lines.add(entry.getValue() + ": " + count);
+            }
+        }
+        lines.addAll(EffectFormatter.ONE_VHOST.lines(toEffects(preview.path("changes").values().stream())));
+        lines.addAll(remarks(preview));
+        for (JsonNode queue : preview.path("queues")) {
+            lines.add(ValueFormatter.toPlainText(queue.path("name")) + ": "
+                    + ValueFormatter.toPlainText(queue.path("before")) + " -> "
+                    + ValueFormatter.toPlainText(queue.path("after")));
+        }
+        return String.join("\n", lines);
+    }
+
+    private static List<SettingsChange> toEffects(Stream<JsonNode> changes) {
+        return changes.map(change -> ControlClient.JSON.treeToValue(change, SettingsChange.class))
+                .toList();
+    }
+
+    /** Returns what the list of effects lacks, and the remedies that the node offers. */
+    private static List<String> remarks(JsonNode preview) {
+        List<String> lines = new ArrayList<>();
+        if (!preview.path("changes").isArray()) {
+            lines.add(NOT_REPORTED);
+        }
+        int omitted = preview.path("changes_omitted").asInt(0);
+        if (omitted > 0) {
+            lines.add("Further effects that are not listed: " + omitted);
+        }
+        List<String> keys = preview.path("kept_by_inherit").values().stream()
+                .map(JsonNode::asString)
+                .toList();
+        if (!keys.isEmpty()) {
+            lines.add("Add \"inherit\":true to the definition to keep " + String.join(", ", keys) + ".");
+        }
+        JsonNode priority = preview.path("winning_priority");
+        if (priority.isNumber() && preview.path("applied").asInt(0) < preview.path("matched").asInt(0)) {
+            lines.add("With --priority " + priority.asInt() + ", the policy applies to all queues that it matches.");
+        }
+        return lines;
+    }
+}
