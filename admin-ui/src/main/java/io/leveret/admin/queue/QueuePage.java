@@ -37,10 +37,8 @@ import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.QueueAction;
-import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
-import io.leveret.model.definition.QueueType;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
@@ -242,15 +240,17 @@ class QueuePage {
     /** Asks for a confirmation if the queue counts a requeued message as a failed delivery. */
     private static void confirmIfCounted(QueueView queue, int count, Map<String, String> fields) {
         Map<String, Object> policy = Objects.requireNonNullElse(queue.effectivePolicy(), Map.of());
-        if (!DelayedRetry.isTypeSet(queue.arguments(), policy)
-                && !QueueType.of(queue.type()).countsDeliveries()) {
+        ResolvedSettings settings = ResolvedSettings.of(queue.arguments(), policy);
+        if (!settings.applies(PolicyKey.DELIVERY_LIMIT)) {
             return;
         }
         List<String> consequences = new ArrayList<>(List.of("This counts as a failed delivery of each message."));
-        if (PolicyPrecedence.value(PolicyKey.DELIVERY_LIMIT.key(), queue.arguments(), policy) instanceof Number limit
-                && limit.longValue() >= 0) {
-            consequences.add("A message that is returned more than " + Formats.count(limit.longValue(), "time")
-                    + " is dead-lettered. Without a dead-letter exchange it is lost.");
+        long limit = settings.limit(PolicyKey.DELIVERY_LIMIT);
+        if (limit != Long.MAX_VALUE) {
+            consequences.add("A message that is returned more than " + Formats.count(limit, "time")
+                    + (settings.deadLetterReasons().contains("delivery_limit")
+                            ? " is dead-lettered."
+                            : " is lost, because the queue does not dead-letter it."));
         }
         consequences.add("To read messages without changing them, cancel and choose “Browse messages”.");
         String action = "Get up to " + Formats.count(count, "message");
@@ -271,7 +271,7 @@ class QueuePage {
                 List.of(
                         isAck
                                 ? "The messages are removed permanently. No consumer gets them."
-                                : "The messages go to the queue’s dead-letter exchange. Without one they are lost.",
+                                : "The messages go to the queue’s dead-letter exchange. Without one, or if dead-letter-reasons omits “rejected”, they are lost.",
                         "The next page shows them once, and of each payload only the first "
                                 + Formats.bytes(FetchedRow.MAX_PAYLOAD_BYTES) + "."),
                 List.of(),

@@ -107,9 +107,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         QueueDefinition queue = localImage().queue(new QueueName(local.name(), name));
         return queue != null
                 && (formerDeadLetterSources.contains(name)
-                        || queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
-                        || policies.forQueue(localImage(), queue).stringValue(PolicyKey.DEAD_LETTER_EXCHANGE.key())
-                                != null);
+                        || policies.forQueue(localImage(), queue).resolve(queue).isSet(PolicyKey.DEAD_LETTER_EXCHANGE));
     }
 
     @Override

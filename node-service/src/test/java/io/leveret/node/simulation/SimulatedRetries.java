@@ -79,7 +79,7 @@ final class SimulatedRetries {
                 plain.maxPriority(),
                 plain.messageTtlMillis(),
                 plain.expiresMillis(),
-                plain.hasDeadLetterExchange(),
+                plain.deadLetterReasons(),
                 plain.isAtLeastOnce(),
                 deliveryLimit,
                 plain.isDelayQueue(),

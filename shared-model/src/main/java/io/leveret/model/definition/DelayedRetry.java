@@ -38,21 +38,22 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
 
     /** Returns the settings of a queue with these arguments and merged policies, or null if it delays nothing. */
     public static @Nullable DelayedRetry of(Map<String, Object> arguments, Map<String, Object> policy) {
-        if (!(value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy) instanceof String type)
-                || type.equals(DISABLED)
-                || !(value(PolicyKey.DELAYED_RETRY_MIN, arguments, policy) instanceof Number min)) {
+        return of(ResolvedSettings.of(arguments, policy));
+    }
+
+    /** Returns the settings of a queue, or null if it delays nothing. */
+    public static @Nullable DelayedRetry of(ResolvedSettings settings) {
+        String type = settings.string(PolicyKey.DELAYED_RETRY_TYPE);
+        if (type == null || type.equals(DISABLED) || !(settings.value(PolicyKey.DELAYED_RETRY_MIN) instanceof Long min)) {
             return null;
         }
-        double multiplier = value(PolicyKey.DELAYED_RETRY_MULTIPLIER, arguments, policy) instanceof Number factor
+        double multiplier = settings.value(PolicyKey.DELAYED_RETRY_MULTIPLIER) instanceof Number factor
                 ? factor.doubleValue()
                 : LINEAR;
-        long defaultMax = multiplier == LINEAR ? min.longValue() : MAX_DELAY_MILLIS;
         return new DelayedRetry(
                 Type.valueOf(type.toUpperCase(Locale.ROOT)),
-                min.longValue(),
-                value(PolicyKey.DELAYED_RETRY_MAX, arguments, policy) instanceof Number max
-                        ? max.longValue()
-                        : defaultMax,
+                min,
+                settings.number(PolicyKey.DELAYED_RETRY_MAX, multiplier == LINEAR ? min : MAX_DELAY_MILLIS),
                 multiplier);
     }
 
@@ -73,42 +74,23 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
 
     /** Returns the effective value of a retry key, or null. Ignores an invalid argument. */
     public static @Nullable Object value(PolicyKey key, Map<String, Object> arguments, Map<String, Object> policy) {
-        Object argument = parse(arguments.get(key.argument()));
-        Object value = argument != null && key.type().accepts(argument)
-                ? PolicyPrecedence.value(key.key(), Map.of(key.argument(), argument), policy)
-                : policy.get(key.key());
-        return key.type().accepts(value) ? value : null;
-    }
-
-    /** Converts a number that was given as a string, as annotations and STOMP headers do. */
-    private static @Nullable Object parse(@Nullable Object argument) {
-        if (argument instanceof String text && text.matches("\\d{1,18}")) {
-            return Long.valueOf(text);
-        } else if (argument instanceof String text && text.matches("\\d{1,3}\\.\\d{1,15}")) {
-            return Double.valueOf(text);
-        }
-        return argument;
+        return ResolvedSettings.of(arguments, policy).value(key);
     }
 
     /** Returns a warning for each retry setting of a queue that is invalid or incomplete. They quote no values. */
     public static List<String> warnings(Map<String, Object> arguments, Map<String, Object> policy) {
         List<String> warnings = new ArrayList<>();
-        Object type = value(PolicyKey.DELAYED_RETRY_TYPE, arguments, policy);
+        ResolvedSettings settings = ResolvedSettings.of(arguments, policy);
+        String type = settings.string(PolicyKey.DELAYED_RETRY_TYPE);
         for (PolicyKey key : KEYS) {
-            String name = key.argument();
-            if (arguments.containsKey(name) && !key.type().accepts(parse(arguments.get(name)))) {
+            IneffectiveSettings.checkValue(settings, key).ifPresent(warnings::add);
+            if (type == null && arguments.containsKey(key.argument()) && !settings.hasInvalidArgument(key)) {
                 warnings.add(IneffectiveSettings.warning(
-                        name, "it is not " + key.type().describe()));
-            } else if (arguments.containsKey(name) && type == null) {
-                warnings.add(IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.DELAYED_RETRY_TYPE));
+                        key.argument(), "the queue has no " + PolicyKey.DELAYED_RETRY_TYPE));
             }
         }
-        PolicyKey mode = PolicyKey.DELIVERY_COUNT_MODE;
-        if (arguments.containsKey(mode.argument()) && !mode.type().accepts(arguments.get(mode.argument()))) {
-            warnings.add(IneffectiveSettings.warning(
-                    mode.argument(), "it is not " + mode.type().describe()));
-        }
-        DelayedRetry retry = of(arguments, policy);
+        IneffectiveSettings.checkValue(settings, PolicyKey.DELIVERY_COUNT_MODE).ifPresent(warnings::add);
+        DelayedRetry retry = of(settings);
         if (retry == null && type != null && !type.equals(DISABLED)) {
             String prefix =
                     policy.containsKey(PolicyKey.DELAYED_RETRY_TYPE.key()) ? "" : PolicyPrecedence.ARGUMENT_PREFIX;

@@ -66,6 +66,13 @@ public final class IneffectiveSettings {
                 : Optional.empty();
     }
 
+    /** Returns a warning if a queue ignores the argument of this key because of its value, which is not quoted. */
+    public static Optional<String> checkValue(ResolvedSettings settings, PolicyKey key) {
+        return settings.hasInvalidArgument(key)
+                ? Optional.of(warning(key.hasArgument() ? key.argument() : key.key(), "it is not " + key.type().describe()))
+                : Optional.empty();
+    }
+
     /** Returns a warning if the runtime parameters of this component have no effect. */
     public static Optional<String> checkComponent(String component) {
         return COMPONENTS.contains(component)

@@ -54,8 +54,7 @@ public final class PolicyInheritance {
         for (int i = stack.size() - 1; i >= 0; i--) {
             PolicyDefinition policy = stack.get(i);
             Set<String> names = new HashSet<>(policy.definition().keySet());
-            if (hasExchange(policy)
-                    && names.contains(PolicyKey.DEAD_LETTER_REASONS.key())
+            if (hasReasonsForItsExchange(policy)
                     && (hasOwnExchange || stack.subList(0, i).stream().anyMatch(PolicyInheritance::hasExchange))) {
                 names.removeAll(DEAD_LETTER_KEYS);
             }
@@ -69,6 +68,11 @@ public final class PolicyInheritance {
         }
         providers.remove(PolicyKey.INHERIT.key());
         return providers;
+    }
+
+    /** Whether the policy's dead-letter keys {@linkplain #providers(List, boolean) apply together or not at all}. */
+    public static boolean hasReasonsForItsExchange(PolicyDefinition policy) {
+        return hasExchange(policy) && policy.definition().containsKey(PolicyKey.DEAD_LETTER_REASONS.key());
     }
 
     private static boolean hasExchange(PolicyDefinition policy) {

@@ -141,8 +141,7 @@ public final class ResolvedSettings {
     }
 
     /** Chooses between the argument and the policy, whether or not the key applies. */
-    @Nullable
-    Setting resolve(PolicyKey key) {
+    public @Nullable Setting resolve(PolicyKey key) {
         Object argument = argument(key);
         Object policyValue = key.has(Trait.ARGUMENT_ONLY) ? null : usable(key, key.valueIn(policy));
         if (argument != null && (policyValue == null || PolicyPrecedence.argumentWins(key, argument, policyValue))) {

@@ -1,10 +1,13 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.PolicyValues;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.ResolvedSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +70,17 @@ public record EffectivePolicy(
         return new EffectivePolicy(policy, operatorPolicy, definition, replacement, sources);
     }
 
-    /** Returns the string value of a key such as {@code overflow}, or null if it is absent. */
+    /** Returns the settings of a queue that has these policies. */
+    public ResolvedSettings resolve(QueueDefinition queue) {
+        return ResolvedSettings.of(queue, definition);
+    }
+
+    /** Returns the settings of an exchange that has these policies. */
+    public ResolvedSettings resolve(ExchangeDefinition exchange) {
+        return ResolvedSettings.of(exchange, definition);
+    }
+
+    /** Returns the string value of a key that has no argument, or null if it is absent. */
     public @Nullable String stringValue(String key) {
         return definition.get(key) instanceof String text ? text : null;
     }

@@ -3,18 +3,18 @@ package io.leveret.node.broker.discard;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.PolicyValues;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the setting of one queue or exchange that is responsible for a discard. Deterministic and immutable. */
-record CauseResolver(DefinitionsImage image, VhostName vhost, Map<String, Object> arguments, EffectivePolicy policy) {
+record CauseResolver(DefinitionsImage image, VhostName vhost, ResolvedSettings settings, EffectivePolicy policy) {
 
     @SuppressWarnings("ReferenceEquality") // unchanged definitions are the same instance
     boolean isBasedOn(DefinitionsImage current) {
@@ -24,13 +24,7 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, Map<String, Object
     /** Returns null if a limit no longer exists, as when a message expires by a policy that has been deleted. */
     @Nullable
     DiscardCause resolve(PolicyKey key, @Nullable Message message) {
-        String argument = key == PolicyKey.ALTERNATE_EXCHANGE ? key.key() : key.argument();
-        // An argument with the same name as its policy key always wins.
-        boolean isArgument = argument.equals(key.key())
-                ? arguments.containsKey(argument)
-                : PolicyPrecedence.isArgumentUsed(key.key(), arguments, policy.definition());
-        Object value =
-                isArgument ? arguments.get(argument) : policy.definition().get(key.key());
+        Object value = settings.value(key);
         long ownTtl = key == PolicyKey.MESSAGE_TTL && message != null
                 ? Expiration.millis(MessageProperties.of(message))
                 : Long.MAX_VALUE;
@@ -39,12 +33,16 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, Map<String, Object
         } else if (value == null) {
             boolean isFallback = key == PolicyKey.DEAD_LETTER_EXCHANGE || key == PolicyKey.ALTERNATE_EXCHANGE;
             return isFallback ? new DiscardCause(DiscardCause.UNSET, null, key.key(), null) : null;
-        } else if (isArgument) {
+        } else if (settings.isFromArgument(key)) {
+            String argument = key.hasArgument() ? key.argument() : key.key();
             return new DiscardCause(DiscardCause.ARGUMENT, null, argument, value.toString());
         }
         String name = policy.sources().get(key.key());
         String source = isFromOperator(name, key, value) ? DiscardCause.OPERATOR_POLICY : DiscardCause.POLICY;
-        return new DiscardCause(source, name, key.key(), value.toString());
+        String text = key == PolicyKey.DEAD_LETTER_REASONS
+                ? String.join(",", settings.deadLetterReasons())
+                : value.toString();
+        return new DiscardCause(source, name, key.key(), text);
     }
 
     /** Compares the value too, because a policy and an operator policy may have the same name. */
@@ -53,6 +51,6 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, Map<String, Object
                 ? image.operatorPolicies(vhost).get(name)
                 : null;
         return operatorPolicy != null
-                && value.equals(operatorPolicy.definition().get(key.key()));
+                && value.equals(PolicyValues.canonical(operatorPolicy.definition()).get(key.key()));
     }
 }

@@ -8,6 +8,7 @@ import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
@@ -119,8 +120,8 @@ public final class OutcomeRegistry {
                 if (definition == null) {
                     return null;
                 }
-                resolver = new CauseResolver(
-                        image, queue.vhost(), definition.arguments(), policies.forQueue(image, definition));
+                EffectivePolicy policy = policies.forQueue(image, definition);
+                resolver = new CauseResolver(image, queue.vhost(), policy.resolve(definition), policy);
                 cachedResolver = new WeakReference<>(resolver);
             }
             return resolver.resolve(key, message);

@@ -10,6 +10,7 @@ import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
@@ -146,8 +147,8 @@ public final class UnroutableLog implements DefinitionsListener {
                 if (definition == null || exchange.value().isEmpty()) {
                     return null;
                 }
-                resolver = new CauseResolver(
-                        image, exchange.vhost(), definition.arguments(), policies.forExchange(image, exchange));
+                EffectivePolicy policy = policies.forExchange(image, exchange);
+                resolver = new CauseResolver(image, exchange.vhost(), policy.resolve(definition), policy);
                 cachedResolver = new WeakReference<>(resolver);
             }
             return resolver.resolve(PolicyKey.ALTERNATE_EXCHANGE, null);

@@ -2,10 +2,11 @@ package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.node.broker.message.FieldTableCodec;
-import java.util.ArrayList;
+import io.leveret.model.definition.ResolvedSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,64 +25,45 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
 
     private static final int DEFAULT_KEYS = 100_000;
 
-    /**
-     * Returns the settings, or null if deduplication is off. An argument takes precedence over the policy. Releases
-     * without deduplication accepted any value, so an invalid one is ignored.
-     */
+    /** Returns the settings of a queue with these arguments and merged policies, or null if deduplication is off. */
     public static @Nullable Deduplication of(Map<String, Object> args, Map<String, Object> policy) {
-        if (!"true".equals(String.valueOf(value(PolicyKey.MESSAGE_DEDUPLICATION, args, policy)))) {
+        ResolvedSettings settings = ResolvedSettings.of(args, policy);
+        if (!settings.isTrue(PolicyKey.MESSAGE_DEDUPLICATION)) {
             return null;
         }
         return new Deduplication(
-                value(PolicyKey.DEDUPLICATION_HEADER, args, policy) instanceof String header
-                        ? header
-                        : PolicyKey.DEDUPLICATION_HEADER.key(),
-                positive(value(PolicyKey.CACHE_SIZE, args, policy)),
-                positive(value(PolicyKey.CACHE_TTL, args, policy)));
+                Objects.requireNonNullElse(
+                        settings.string(PolicyKey.DEDUPLICATION_HEADER), PolicyKey.DEDUPLICATION_HEADER.key()),
+                settings.number(PolicyKey.CACHE_SIZE, UNSET),
+                settings.number(PolicyKey.CACHE_TTL, UNSET));
     }
 
     /** Returns a warning for each argument that is invalid or has no effect. They quote no values. */
     public static List<String> warnings(Map<String, Object> args, Map<String, Object> policy) {
-        List<String> warnings = new ArrayList<>();
-        for (PolicyKey key : KEYS) {
-            String name = key.argument();
-            String warning = value(PolicyKey.MESSAGE_DEDUPLICATION, args, policy) == null
-                            && key != PolicyKey.MESSAGE_DEDUPLICATION
-                    ? IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.MESSAGE_DEDUPLICATION)
-                    : check(name, args.get(name));
-            if (warning != null && args.containsKey(name)) {
-                warnings.add(warning);
-            }
-        }
-        return warnings;
+        ResolvedSettings settings = ResolvedSettings.of(args, policy);
+        return KEYS.stream()
+                .filter(key -> args.containsKey(key.argument()))
+                .flatMap(key -> IneffectiveSettings.checkValue(settings, key)
+                        .or(() -> Optional.ofNullable(checkValid(settings, key, args.get(key.argument()))))
+                        .stream())
+                .toList();
     }
 
-    private static @Nullable String check(String name, @Nullable Object value) {
-        if (name.equals(PolicyKey.MESSAGE_DEDUPLICATION.key())) {
-            return List.of("true", "false").contains(String.valueOf(value))
-                    ? null
-                    : name + " is not true or false, so the queue does not deduplicate";
-        } else if (name.equals(PolicyKey.DEDUPLICATION_HEADER.key())) {
-            if ("".equals(value)) {
-                return name + " is empty, so it selects no named header";
-            }
-            return value instanceof String ? null : IneffectiveSettings.warning(name, "it is not a string");
-        } else if (name.equals(PolicyKey.CACHE_SIZE.key()) && positive(value) > PolicyKey.MAX_CACHE_SIZE) {
-            return name + " is limited to " + PolicyKey.MAX_CACHE_SIZE;
+    private static @Nullable String checkValid(ResolvedSettings settings, PolicyKey key, @Nullable Object value) {
+        String name = key.argument();
+        if (!settings.isSet(PolicyKey.MESSAGE_DEDUPLICATION)) {
+            return IneffectiveSettings.warning(name, "the queue has no " + PolicyKey.MESSAGE_DEDUPLICATION);
+        } else if (key == PolicyKey.DEDUPLICATION_HEADER && "".equals(value)) {
+            return name + " is empty, so it selects no named header";
         }
-        return positive(value) == UNSET ? IneffectiveSettings.warning(name, "it is not a positive integer") : null;
+        boolean isCapped = key == PolicyKey.CACHE_SIZE && !key.type().accepts(key.parse(value));
+        return isCapped ? name + " is limited to " + PolicyKey.MAX_CACHE_SIZE : null;
     }
 
-    private static @Nullable Object value(PolicyKey key, Map<String, Object> args, Map<String, Object> policy) {
-        return args.getOrDefault(key.argument(), policy.get(key.key()));
-    }
-
-    /** Returns a positive integer, which may be given as a string, as STOMP clients must. Otherwise {@link #UNSET}. */
-    public static long positive(@Nullable Object value) {
-        if (value instanceof Number number && FieldTableCodec.isInteger(number)) {
-            return Math.max(UNSET, number.longValue());
-        }
-        return value instanceof String text && text.matches("\\d{1,18}") ? Long.parseLong(text) : UNSET;
+    /** Returns the TTL in a message's header, which may be text, as STOMP clients must send it. Else {@link #UNSET}. */
+    public static long parseTtl(@Nullable Object header) {
+        Object value = PolicyKey.CACHE_TTL.parse(header);
+        return value instanceof Number millis && PolicyKey.CACHE_TTL.type().accepts(millis) ? millis.longValue() : UNSET;
     }
 
     /** Whether keys outlast their messages. Otherwise a key counts only while its message is in the queue. */

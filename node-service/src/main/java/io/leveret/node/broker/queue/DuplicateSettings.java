@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.ResolvedSettings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ public record DuplicateSettings(Claims claims, @Nullable Deduplication deduplica
 
         public static Claims of(QueueDefinition queue, Map<String, Object> policy) {
             return queue.type().keepsUnacked()
-                            || Boolean.TRUE.equals(policy.get(PolicyKey.HA_KEEP_UNACKED.key()))
+                            || ResolvedSettings.of(queue, policy).isTrue(PolicyKey.HA_KEEP_UNACKED)
                             || QueueSettings.of(queue, policy).dependsOnCounts()
                     ? ALWAYS
                     : AFTER_MOVES;

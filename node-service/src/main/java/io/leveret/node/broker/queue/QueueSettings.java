@@ -2,9 +2,8 @@ package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.model.definition.QueueType;
+import io.leveret.model.definition.ResolvedSettings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxPriority higher priorities are capped to this value; 0 disables priorities
  * @param messageTtlMillis how long a message may wait, or {@link #UNLIMITED}
  * @param expiresMillis how long the queue may be unused, or {@link #UNLIMITED}
- * @param hasDeadLetterExchange whether there is a dead-letter exchange
+ * @param deadLetterReasons none if there is no dead-letter exchange
  * @param isAtLeastOnce whether a message stays in the queue until all dead-letter targets have it
  * @param deliveryLimit how often a message may be requeued, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for classic
  *     queues without a retry type
@@ -33,7 +32,7 @@ public record QueueSettings(
         int maxPriority,
         long messageTtlMillis,
         long expiresMillis,
-        boolean hasDeadLetterExchange,
+        DeadLetterReasons deadLetterReasons,
         boolean isAtLeastOnce,
         long deliveryLimit,
         boolean isDelayQueue,
@@ -58,39 +57,32 @@ public record QueueSettings(
         REJECT_PUBLISH_DLX
     }
 
-    /**
-     * Derives the settings from a queue's arguments (x-…) and the merged definition of its policies.
-     * {@link PolicyPrecedence} resolves conflicts. All values were validated when they were declared.
-     */
+    /** Derives the settings from a queue's arguments and the merged definition of its policies. */
     public static QueueSettings of(QueueDefinition queue, Map<String, Object> policy) {
-        return of(queue.arguments(), policy, queue.type());
+        return of(ResolvedSettings.of(queue, policy), queue.type().holdsUntilDue());
     }
 
     /** Derives the settings of a non-internal queue from the given arguments and policy. */
     public static QueueSettings of(Map<String, Object> args, Map<String, Object> policy) {
-        return of(args, policy, QueueType.declaredBy(args));
+        return of(ResolvedSettings.of(args, policy), false);
     }
 
-    private static QueueSettings of(Map<String, Object> args, Map<String, Object> policy, QueueType type) {
-        boolean hasDlx = args.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument())
-                || policy.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key());
-        Object strategy = PolicyPrecedence.value(PolicyKey.DEAD_LETTER_STRATEGY.key(), args, policy);
-        Object overflow = PolicyPrecedence.value(PolicyKey.OVERFLOW.key(), args, policy);
-        boolean isCounted = type.countsDeliveries() || DelayedRetry.isTypeSet(args, policy);
+    private static QueueSettings of(ResolvedSettings settings, boolean isDelayQueue) {
+        DeadLetterReasons reasons = DeadLetterReasons.of(settings);
         return new QueueSettings(
-                limit(PolicyKey.MAX_LENGTH, args, policy),
-                limit(PolicyKey.MAX_LENGTH_BYTES, args, policy),
-                overflowOf(overflow),
-                Boolean.TRUE.equals(args.get(PolicyKey.SINGLE_ACTIVE_CONSUMER.argument())),
-                (int) Math.min(MAX_PRIORITY, longOrDefault(args.get(PolicyKey.MAX_PRIORITY.argument()), 0)),
-                limit(PolicyKey.MESSAGE_TTL, args, policy),
-                limit(PolicyKey.EXPIRES, args, policy),
-                hasDlx,
-                hasDlx && "at-least-once".equals(strategy),
-                isCounted ? limit(PolicyKey.DELIVERY_LIMIT, args, policy) : NOT_COUNTED,
-                type.holdsUntilDue(),
-                DelayedRetry.of(args, policy),
-                longOrDefault(policy.get(PolicyKey.DIAGNOSIS_PERIOD.key()), DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
+                settings.limit(PolicyKey.MAX_LENGTH),
+                settings.limit(PolicyKey.MAX_LENGTH_BYTES),
+                overflowOf(settings.string(PolicyKey.OVERFLOW)),
+                settings.isTrue(PolicyKey.SINGLE_ACTIVE_CONSUMER),
+                (int) Math.min(MAX_PRIORITY, settings.number(PolicyKey.MAX_PRIORITY, 0)),
+                settings.limit(PolicyKey.MESSAGE_TTL),
+                settings.limit(PolicyKey.EXPIRES),
+                reasons,
+                !reasons.isEmpty() && "at-least-once".equals(settings.string(PolicyKey.DEAD_LETTER_STRATEGY)),
+                settings.applies(PolicyKey.DELIVERY_LIMIT) ? settings.limit(PolicyKey.DELIVERY_LIMIT) : NOT_COUNTED,
+                isDelayQueue,
+                DelayedRetry.of(settings),
+                settings.number(PolicyKey.DIAGNOSIS_PERIOD, DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
     }
 
     private static Overflow overflowOf(@Nullable Object value) {
@@ -98,17 +90,6 @@ public record QueueSettings(
             return Overflow.REJECT_PUBLISH;
         }
         return "reject-publish-dlx".equals(value) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
-    }
-
-    /** Returns the effective value of a limit, or {@link #UNLIMITED}. */
-    public static long limit(PolicyKey key, Map<String, Object> args, Map<String, Object> policy) {
-        return PolicyPrecedence.value(key.key(), args, policy) instanceof Number value
-                ? PolicyPrecedence.limit(key.key(), value)
-                : UNLIMITED;
-    }
-
-    private static long longOrDefault(@Nullable Object value, long defaultValue) {
-        return value instanceof Number ? ((Number) value).longValue() : defaultValue;
     }
 
     public QueueSettings withoutLengthLimits() {
@@ -120,12 +101,16 @@ public record QueueSettings(
                 maxPriority,
                 messageTtlMillis,
                 expiresMillis,
-                hasDeadLetterExchange,
+                deadLetterReasons,
                 isAtLeastOnce,
                 deliveryLimit,
                 isDelayQueue,
                 retry,
                 diagnosisPeriodMillis);
+    }
+
+    public boolean hasDeadLetterExchange() {
+        return !deadLetterReasons.isEmpty();
     }
 
     /** Whether a delay or a limit depends on how often a message has been requeued. */
@@ -140,7 +125,7 @@ public record QueueSettings(
 
     /** Whether a publish that exceeds a length limit becomes a dead letter. */
     public boolean isDeadLetteringRefused() {
-        return overflow == Overflow.REJECT_PUBLISH_DLX && hasDeadLetterExchange;
+        return overflow == Overflow.REJECT_PUBLISH_DLX && deadLetterReasons.maxlen();
     }
 
     /** Whether the given number of messages and total body size are within the limits. */

@@ -153,9 +153,7 @@ final class RouteCache implements DefinitionsListener {
     }
 
     private @Nullable String alternateOf(ExchangeDefinition exchange, DefinitionsImage image) {
-        return exchange.arguments().get(PolicyKey.ALTERNATE_EXCHANGE.key()) instanceof String argument
-                ? argument
-                : policies.forExchange(image, exchange.name()).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key());
+        return policies.forExchange(image, exchange.name()).resolve(exchange).string(PolicyKey.ALTERNATE_EXCHANGE);
     }
 
     /** Returns the cached route for a routing key, or null. The entry must have been found for the same image. */

@@ -9,9 +9,9 @@ import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
@@ -224,8 +224,7 @@ public final class VirtualHost {
             return OptionalLong.empty();
         }
         Map<String, Object> policy = policies.forQueue(image, definition).definition();
-        return PolicyPrecedence.value(PolicyKey.CONSUMER_TIMEOUT.key(), definition.arguments(), policy)
-                        instanceof Number millis
+        return ResolvedSettings.of(definition, policy).value(PolicyKey.CONSUMER_TIMEOUT) instanceof Number millis
                 ? OptionalLong.of(millis.longValue())
                 : OptionalLong.empty();
     }

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
@@ -14,6 +15,7 @@ import io.leveret.node.runtime.Randomness;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -26,8 +28,8 @@ import java.util.stream.Stream;
  */
 public final class DefaultReplicaSelector implements ReplicaSelector {
     /** Keys that set the leader locator, in order of precedence: RabbitMQ's quorum queue key, then its classic one. */
-    private static final List<String> LOCATOR_KEYS =
-            List.of(PolicyKey.QUEUE_LEADER_LOCATOR.key(), PolicyKey.QUEUE_MASTER_LOCATOR.key());
+    private static final List<PolicyKey> LOCATOR_KEYS =
+            List.of(PolicyKey.QUEUE_LEADER_LOCATOR, PolicyKey.QUEUE_MASTER_LOCATOR);
     /** Locator values that select the node with the fewest leaders. */
     private static final Set<String> FEWEST_LEADERS_LOCATORS = Set.of("min-masters", "balanced", "least-leaders");
 
@@ -107,17 +109,12 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     }
 
     private String resolveLocator(QueueDefinition queue, EffectivePolicy policy) {
-        for (String key : LOCATOR_KEYS) {
-            if (queue.arguments().get("x-" + key) instanceof String argumentLocator) {
-                return argumentLocator;
-            }
-        }
-        for (String key : LOCATOR_KEYS) {
-            String policyLocator = policy.stringValue(key);
-            if (policyLocator != null) {
-                return policyLocator;
-            }
-        }
-        return defaultLocator;
+        ResolvedSettings settings = policy.resolve(queue);
+        // The argument of either key beats the policy value of the other.
+        return Stream.concat(LOCATOR_KEYS.stream().filter(settings::isFromArgument), LOCATOR_KEYS.stream())
+                .map(settings::string)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(defaultLocator);
     }
 }

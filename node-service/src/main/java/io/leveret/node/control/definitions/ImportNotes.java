@@ -10,6 +10,7 @@ import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
@@ -98,7 +99,7 @@ final class ImportNotes {
 
     /** Names what a quorum queue has by default in RabbitMQ 4, but not in 3.13 or here. */
     private static void checkQuorumDefaults(ImportEntry entry, QueueDefinition queue, Map<String, Object> policy) {
-        if (PolicyPrecedence.value(PolicyKey.DELIVERY_LIMIT.key(), queue.arguments(), policy) == null) {
+        if (!ResolvedSettings.of(queue, policy).isSet(PolicyKey.DELIVERY_LIMIT)) {
             entry.addDifference("it loses RabbitMQ 4's default delivery limit. Add a policy for quorum_queues"
                     + " with inherit, delivery-limit 20 and a dead-letter exchange");
         }

@@ -2,12 +2,15 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.view.PolicyReport;
 import io.leveret.model.view.PolicyReport.Match;
 import io.leveret.model.view.PolicyReport.Setting;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyReports {
     private final List<Match> matches = new ArrayList<>();
     private final EffectivePolicy effective;
+    private final ResolvedSettings resolved;
+    private final List<PolicyDefinition> stack;
     private final Map<String, PolicyDefinition> providers;
     private final Map<String, PolicyDefinition> operatorProviders;
 
@@ -34,37 +40,44 @@ public final class PolicyReports {
             PolicyMatcher matcher,
             String name,
             EffectivePolicy effective,
+            ResolvedSettings resolved,
             Function<PolicyDefinition, String> exclusion) {
         this.effective = effective;
-        providers = select(matcher.matchingPatterns(name, false), Setting.POLICY, exclusion);
-        operatorProviders = select(matcher.matchingPatterns(name, true), Setting.OPERATOR_POLICY, exclusion);
+        this.resolved = resolved;
+        stack = select(matcher.matchingPatterns(name, false), Setting.POLICY, exclusion);
+        providers = PolicyInheritance.providers(stack, resolved.isFromArgument(PolicyKey.DEAD_LETTER_EXCHANGE));
+        operatorProviders = PolicyInheritance.providers(
+                select(matcher.matchingPatterns(name, true), Setting.OPERATOR_POLICY, exclusion));
     }
 
     public static PolicyReport of(PolicyMatcher matcher, QueueDefinition queue) {
+        EffectivePolicy effective = matcher.forQueue(queue);
         PolicyReports reports = new PolicyReports(
-                matcher, queue.name().value(), matcher.forQueue(queue), policy -> exclusion(queue, policy));
+                matcher, queue.name().value(), effective, effective.resolve(queue), policy -> exclusion(queue, policy));
         Map<String, Setting> settings = reports.policySettings(queue);
         queue.arguments().forEach((name, value) -> {
             if (name.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)) {
-                PolicyKey key = PolicyKey.ofArgument(name);
-                reports.addArgument(settings, key == null ? name : key.key(), name, value);
+                reports.addArgument(settings, PolicyKey.ofArgument(name), name, value);
             }
         });
+        settings.computeIfPresent(PolicyKey.DEAD_LETTER_EXCHANGE.key(), (key, setting) -> reports.noteSkipped(setting));
         return new PolicyReport(List.copyOf(settings.values()), reports.matches);
     }
 
     public static PolicyReport of(PolicyMatcher matcher, ExchangeDefinition exchange) {
         String name = exchange.name().value();
+        EffectivePolicy effective = matcher.forExchange(name);
         PolicyReports reports = new PolicyReports(
                 matcher,
                 name,
-                matcher.forExchange(name),
+                effective,
+                effective.resolve(exchange),
                 policy -> policy.applyTo().coversExchanges() ? "" : describeScope(policy));
         Map<String, Setting> settings = reports.policySettings(null);
         String alternate = PolicyKey.ALTERNATE_EXCHANGE.key();
         if (exchange.arguments().containsKey(alternate)) {
             reports.addArgument(
-                    settings, alternate, alternate, exchange.arguments().get(alternate));
+                    settings, PolicyKey.ALTERNATE_EXCHANGE, alternate, exchange.arguments().get(alternate));
         }
         return new PolicyReport(List.copyOf(settings.values()), reports.matches);
     }
@@ -90,17 +103,17 @@ public final class PolicyReports {
         return "its apply-to is " + policy.applyTo().word();
     }
 
-    /** Records whether each policy applies, and returns the provider of each key. */
-    private Map<String, PolicyDefinition> select(
+    /** Records whether each policy applies, and returns those that do, from the top. */
+    private List<PolicyDefinition> select(
             List<PolicyDefinition> candidates, String kind, Function<PolicyDefinition, String> exclusion) {
         List<PolicyDefinition> eligible = candidates.stream()
                 .filter(policy -> exclusion.apply(policy).isEmpty())
                 .toList();
-        List<PolicyDefinition> stack = eligible.subList(0, PolicyInheritance.depth(eligible));
+        List<PolicyDefinition> applying = eligible.subList(0, PolicyInheritance.depth(eligible));
         for (PolicyDefinition policy : candidates) {
             String reason = exclusion.apply(policy);
-            if (reason.isEmpty() && !stack.contains(policy)) {
-                PolicyDefinition base = stack.get(stack.size() - 1);
+            if (reason.isEmpty() && !applying.contains(policy)) {
+                PolicyDefinition base = applying.get(applying.size() - 1);
                 reason = kind + " '" + base.name()
                         + (base.priority() > policy.priority()
                                 ? "' has a higher priority"
@@ -109,7 +122,7 @@ public final class PolicyReports {
             }
             matches.add(new Match(policy.name(), kind, policy.priority(), reason.isEmpty(), reason));
         }
-        return PolicyInheritance.providers(stack);
+        return applying;
     }
 
     /** {@code queue} is null for an exchange. */
@@ -138,7 +151,7 @@ public final class PolicyReports {
 
     private static @Nullable Object valueOf(Map<String, PolicyDefinition> providers, String key) {
         PolicyDefinition policy = providers.get(key);
-        return policy == null ? null : policy.definition().get(key);
+        return policy == null ? null : PolicyValues.parse(policy.definition()).get(key);
     }
 
     /** Explains a key that lacks what it needs, as happens when there is nothing to inherit. */
@@ -152,6 +165,9 @@ public final class PolicyReports {
         if (key.startsWith("ha-") && effective.mirroring() == null) {
             return "has no effect, because no policy gives the queue an ha-mode";
         }
+        if (key.equals(PolicyKey.DEAD_LETTER_REASONS.key()) && !resolved.isSet(PolicyKey.DEAD_LETTER_EXCHANGE)) {
+            return "has no effect, because the queue has no dead-letter exchange";
+        }
         return key.startsWith("delayed-retry-")
                 ? DelayedRetry.warnings(queue.arguments(), effective.definition()).stream()
                         .filter(warning -> warning.startsWith(key))
@@ -160,25 +176,39 @@ public final class PolicyReports {
                 : "";
     }
 
-    private void addArgument(Map<String, Setting> settings, String key, String name, @Nullable Object value) {
-        Setting fromPolicy = settings.get(key);
-        String rule = describe(PolicyPrecedence.ofArgument(key));
-        if (fromPolicy == null
-                || (value != null
-                        && PolicyPrecedence.isArgumentUsed(
-                                key, Map.of(PolicyPrecedence.ARGUMENT_PREFIX + key, value), effective.definition()))) {
-            String note = fromPolicy == null ? "" : "the policy asks for " + fromPolicy.value() + rule;
-            settings.put(key, new Setting(key, value, Setting.ARGUMENT, name, note));
-        } else {
-            settings.put(
-                    key,
-                    new Setting(
-                            key,
-                            fromPolicy.value(),
-                            fromPolicy.source(),
-                            fromPolicy.name(),
-                            "the argument asks for " + value + rule));
+    /** {@code key} is null for an unknown argument. */
+    private void addArgument(
+            Map<String, Setting> settings, @Nullable PolicyKey key, String name, @Nullable Object value) {
+        if (key == null) {
+            settings.put(name, new Setting(name, value, Setting.ARGUMENT, name, ""));
+            return;
         }
+        Setting fromPolicy = settings.get(key.key());
+        ResolvedSettings.Setting winner = resolved.resolve(key);
+        Optional<String> warning = IneffectiveSettings.checkValue(resolved, key);
+        String rule = describe(key.argumentRule());
+        if (fromPolicy == null || (winner != null && winner.source() == ResolvedSettings.Source.ARGUMENT)) {
+            String note = fromPolicy == null ? warning.orElse("") : "the policy asks for " + fromPolicy.value() + rule;
+            settings.put(key.key(), new Setting(key.key(), value, Setting.ARGUMENT, name, note));
+        } else {
+            settings.put(key.key(), withNote(fromPolicy, warning.orElse("the argument asks for " + value + rule)));
+        }
+    }
+
+    /** Names the first policy whose dead-letter keys are skipped, because this exchange overrides its own. */
+    private Setting noteSkipped(Setting exchange) {
+        return stack.stream()
+                .filter(policy -> PolicyInheritance.hasReasonsForItsExchange(policy)
+                        && !policy.equals(providers.get(exchange.key())))
+                .findFirst()
+                .map(policy -> (exchange.note().isEmpty() ? "" : exchange.note() + "; ")
+                        + "the dead-letter keys of policy '" + policy.name() + "' apply only with its own exchange")
+                .map(note -> withNote(exchange, note))
+                .orElse(exchange);
+    }
+
+    private static Setting withNote(Setting setting, String note) {
+        return new Setting(setting.key(), setting.value(), setting.source(), setting.name(), note);
     }
 
     private static String describe(PolicyPrecedence.Rule rule) {

@@ -4,7 +4,6 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ConnectionReference;
 import io.leveret.model.view.ConsumerView;
@@ -219,7 +218,7 @@ public final class QueueViews {
     /** Returns those fields of RabbitMQ's {@code backing_queue_status} that are meaningful in Leveret. */
     private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
-                PolicyPrecedence.value(PolicyKey.QUEUE_MODE.key(), queue.arguments(), policy.definition()), "default");
+                policy.resolve(queue).string(PolicyKey.QUEUE_MODE), "default");
         MessageStats stats = report.stats();
         Map<String, Object> status = new LinkedHashMap<>();
         status.put("mode", mode);

@@ -52,7 +52,7 @@ public final class RouteExplainer {
             PolicyKey.DELIVERY_LIMIT,
             PolicyKey.MESSAGE_DEDUPLICATION);
     private static final List<PolicyKey> DEAD_LETTER_KEYS =
-            List.of(PolicyKey.DEAD_LETTER_EXCHANGE, PolicyKey.DEAD_LETTER_ROUTING_KEY, PolicyKey.DEAD_LETTER_STRATEGY);
+            List.of(PolicyKey.DEAD_LETTER_EXCHANGE, PolicyKey.DEAD_LETTER_ROUTING_KEY, PolicyKey.DEAD_LETTER_STRATEGY, PolicyKey.DEAD_LETTER_REASONS);
 
     private final VirtualHost vhost;
     private final DefinitionsImage image;
@@ -202,6 +202,9 @@ public final class RouteExplainer {
         DeadLetterTarget target = targetOf(queue);
         if (target == null) {
             outline.add(depth, "discarded", "Discarded", "the queue has no dead-letter exchange");
+            return;
+        } else if (!reason.isAmong(QueueSettings.of(queue, policies.forQueue(image, queue).definition()).deadLetterReasons())) {
+            outline.add(depth, "discarded", "Discarded", "dead-letter-reasons does not include this reason");
             return;
         } else if (hops > MAX_DEAD_LETTER_HOPS || cost > MAX_COST || outline.isFull()) {
             outline.addOmission(depth, "the rest of this route, which is too long or has too many bindings");

@@ -158,9 +158,7 @@ public final class RoutingGraph {
 
     private Optional<Hop> alternateHop(ExchangeDefinition exchange) {
         String name = exchange.name().value();
-        String alternate = exchange.arguments().get(PolicyKey.ALTERNATE_EXCHANGE.key()) instanceof String argument
-                ? argument
-                : policies.forExchange(name).stringValue(PolicyKey.ALTERNATE_EXCHANGE.key());
+        String alternate = policies.forExchange(name).resolve(exchange).string(PolicyKey.ALTERNATE_EXCHANGE);
         return alternate == null || name.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Hop(exchange(name), exchange(alternate), Reason.ALTERNATE, "", Map.of()));

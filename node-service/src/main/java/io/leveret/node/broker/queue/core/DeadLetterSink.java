@@ -11,6 +11,6 @@ public interface DeadLetterSink {
     /** Called when the targets of a dead letter have confirmed it. */
     default void onConfirmed() {}
 
-    /** Called when a message is dropped because the queue has no dead-letter exchange. */
+    /** Called when a message is dropped because the queue does not dead-letter for this reason. */
     default void onDropped(QueueEvent.Reason reason) {}
 }

@@ -33,7 +33,7 @@ final class FlowObserver {
     private final QueueCounters counters;
 
     private long periodMillis;
-    private boolean hasDeadLetterExchange;
+    private boolean deadLettersExpired;
 
     private long turnMillis;
     private boolean hasTurnMillis;
@@ -88,7 +88,7 @@ final class FlowObserver {
     }
 
     void configure(QueueSettings settings) {
-        hasDeadLetterExchange = settings.hasDeadLetterExchange();
+        deadLettersExpired = settings.deadLetterReasons().expired();
         if (periodMillis != settings.diagnosisPeriodMillis()) {
             periodMillis = settings.diagnosisPeriodMillis();
             trend = null;
@@ -221,7 +221,7 @@ final class FlowObserver {
         if (longestConsumedMillis >= WORK_QUEUE_PERIODS * period) {
             return ConsumerHistory.SUSTAINED;
         }
-        return hasDeadLetterExchange && (hasConsumerAcked || longestConsumedMillis >= period)
+        return deadLettersExpired && (hasConsumerAcked || longestConsumedMillis >= period)
                 ? ConsumerHistory.BRIEF
                 : ConsumerHistory.NONE;
     }
@@ -250,7 +250,7 @@ final class FlowObserver {
     }
 
     private boolean isExpiring() {
-        LiveMessage oldest = hasDeadLetterExchange ? live.first() : null;
+        LiveMessage oldest = deadLettersExpired ? live.first() : null;
         return oldest != null && oldest.expiresAtMillis() != LiveMessage.NEVER;
     }
 

@@ -212,7 +212,7 @@ final class KeyDeduplicator {
         sha256.update(salt);
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(key));
         Map<String, @Nullable Object> headers = properties.headers();
-        long ownTtl = Deduplication.positive(headers.get(PolicyKey.CACHE_TTL.key()));
+        long ownTtl = Deduplication.parseTtl(headers.get(PolicyKey.CACHE_TTL.key()));
         return new Digest(
                 digest.getLong(),
                 digest.getLong(),

@@ -180,7 +180,9 @@ public final class MessageLedger {
             case MAXLEN, REFUSED -> exceededLimit();
             case DELIVERY_LIMIT -> PolicyKey.DELIVERY_LIMIT;
             case DUPLICATE -> PolicyKey.MESSAGE_DEDUPLICATION;
-            case REJECTED, CYCLE, TARGET_MISSING, TARGET_FULL ->
+            case REJECTED ->
+                settings.hasDeadLetterExchange() ? PolicyKey.DEAD_LETTER_REASONS : PolicyKey.DEAD_LETTER_EXCHANGE;
+            case CYCLE, TARGET_MISSING, TARGET_FULL ->
                 settings.isDelayQueue() ? null : PolicyKey.DEAD_LETTER_EXCHANGE;
             default -> null;
         };

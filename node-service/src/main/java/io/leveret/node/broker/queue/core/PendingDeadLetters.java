@@ -102,9 +102,9 @@ final class PendingDeadLetters implements DeadLetterStore {
         }
     }
 
-    /** Turns an unacked message into a dead letter, or drops it if the queue has no dead-letter exchange. */
+    /** Turns an unacked message into a dead letter, or drops it if the queue does not dead-letter for this reason. */
     void add(long epoch, long index, Reason reason) {
-        if (!settings.hasDeadLetterExchange()) {
+        if (!reason.isAmong(settings.deadLetterReasons())) {
             settleBatch.add(epoch, index, toDiscardReason(reason));
             deps.deadLetterSink().onDropped(reason);
             return;
@@ -169,17 +169,20 @@ final class PendingDeadLetters implements DeadLetterStore {
     }
 
     private void resume(long epoch, long index, RequeueState stored) {
-        // Queues without a dead-letter exchange have exhausted messages too, which RetryScheduler removes.
-        boolean isPending =
-                stored.isDeadLetter() && (settings.hasDeadLetterExchange() || stored.death() != Death.EXHAUSTED);
-        if (isPending && readySet.take(epoch, index)) {
+        if (isPending(stored) && readySet.take(epoch, index)) {
             enqueue(epoch, index);
         }
     }
 
+    /** An exhausted message may instead be one that the queue discards, which {@link RetryScheduler} then does. */
+    private boolean isPending(RequeueState stored) {
+        return stored.isDeadLetter()
+                && (stored.death() != Death.EXHAUSTED || settings.deadLetterReasons().deliveryLimit());
+    }
+
     /** Applies the state from a backup or the active cluster. Returns false if the message does not become pending. */
     boolean restore(MessageId id, RequeueState stored) {
-        if (!stored.isDeadLetter() || !settings.hasDeadLetterExchange()) {
+        if (!isPending(stored) || !settings.hasDeadLetterExchange()) {
             return false;
         }
         if (readySet.take(id.epoch(), id.index())) {

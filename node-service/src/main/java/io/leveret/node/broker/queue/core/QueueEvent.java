@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishId;
+import io.leveret.node.broker.queue.DeadLetterReasons;
 import io.leveret.node.broker.queue.RequeueState;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,7 @@ public sealed interface QueueEvent {
     /** The reason why messages were settled. Encoded by ordinal, so the order must not change. */
     enum Reason {
         ACKED,
-        /** Rejected by a consumer, in a queue without a dead-letter exchange. */
+        /** Rejected by a consumer, in a queue that does not dead-letter such messages. */
         REJECTED,
         EXPIRED,
         /** Dropped because the queue exceeded its length limit. */
@@ -90,6 +91,16 @@ public sealed interface QueueEvent {
         /** Removed as a duplicate: the same publish is or was in the queue under another message id. */
         DUPLICATE,
         /** The message was already acked or otherwise removed on another replica. */
-        SETTLED_ELSEWHERE
+        SETTLED_ELSEWHERE;
+
+        public boolean isAmong(DeadLetterReasons reasons) {
+            return switch (this) {
+                case REJECTED -> reasons.rejected();
+                case EXPIRED -> reasons.expired();
+                case OVERFLOW -> reasons.maxlen();
+                case DELIVERY_LIMIT -> reasons.deliveryLimit();
+                case ACKED, DEAD_LETTERED, DUPLICATE, SETTLED_ELSEWHERE -> false;
+            };
+        }
     }
 }

@@ -34,7 +34,7 @@ public final class LeaderTotals {
         return deadLettered.get(reason.ordinal()).sum();
     }
 
-    /** Returns the number of messages dropped from queues without a dead-letter exchange. */
+    /** Returns the number of messages dropped instead of being dead-lettered. */
     public long dropped(QueueEvent.Reason reason) {
         return dropped.get(reason.ordinal()).sum();
     }

@@ -2,7 +2,6 @@ package io.leveret.node.cluster.replication.context;
 
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKey;
-import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -68,9 +67,7 @@ public record QueuePolicy(
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {
-        return "lazy"
-                .equals(PolicyPrecedence.value(
-                        PolicyKey.QUEUE_MODE.key(), definition.arguments(), policy.definition()));
+        return "lazy".equals(policy.resolve(definition).string(PolicyKey.QUEUE_MODE));
     }
 
     private static LeaderSettings leaderSettings(

@@ -9,6 +9,7 @@ import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.BatchLimits;
+import io.leveret.node.broker.queue.DeadLetterReasons;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueSettings.Overflow;
 import io.leveret.node.broker.queue.Subscription.Settlement;
@@ -274,7 +275,7 @@ class MessageRemoverTest {
                         0,
                         500,
                         700,
-                        true,
+                        DeadLetterReasons.ALL,
                         false,
                         QueueSettings.NOT_COUNTED,
                         false,

@@ -10,6 +10,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.broker.queue.DeadLetterReasons;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueSettings.Overflow;
 import java.util.List;
@@ -68,7 +69,7 @@ class QueuePolicyTest {
                         0,
                         5_000,
                         7_000,
-                        true,
+                        DeadLetterReasons.ALL,
                         true,
                         -1,
                         false,
