@@ -45,6 +45,10 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private final UserNameStore userNameStore;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(warning -> {});
     private @Nullable DefinitionsSnapshot snapshot;
+
+    /** Whether the policies of {@link #desired} have their text values, which needs a feature flag. */
+    private boolean keepsText;
+
     private VhostDefinitions desired;
     private Set<String> activeQueues = Set.of();
     private Set<String> localQueues;
@@ -129,9 +133,13 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         SnapshotPatch patch = response.changes().patch();
         DefinitionsSnapshot updated =
                 patch != null && snapshot != null ? patch.applyTo(snapshot) : response.definitions();
+        if (keepsText != localImage().isEnabled(Feature.POLICY_TEXT_VALUES)) {
+            keepsText = !keepsText;
+            updated = updated == null ? snapshot : updated;
+        }
         if (updated != null) {
             snapshot = updated;
-            desired = VhostDefinitions.of(updated, local.name());
+            desired = VhostDefinitions.of(updated, local.name(), keepsText);
             activeQueues = desired.queues();
         }
         if (updated != null
@@ -238,11 +246,16 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                         .allMatch(image::isEnabled);
     }
 
+    /** An older node that ignores dead-letter-reasons loses no message, whereas one that lacks the policy might. */
     private static List<Feature> policyFeatures(DefinitionChange change) {
         if (change instanceof DefinitionChange.PutOperatorPolicy put) {
             return Feature.requiredBy(put.policy());
         }
-        return change instanceof DefinitionChange.PutPolicy put ? Feature.requiredBy(put.policy()) : List.of();
+        return change instanceof DefinitionChange.PutPolicy put
+                ? Feature.requiredBy(put.policy()).stream()
+                        .filter(feature -> feature != Feature.DEAD_LETTER_REASONS)
+                        .toList()
+                : List.of();
     }
 
     @Override

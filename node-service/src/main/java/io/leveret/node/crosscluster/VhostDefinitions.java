@@ -6,7 +6,9 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
+import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
@@ -72,6 +74,9 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Wraps an inheriting policy, with which release 1.2.0 would displace the mirroring policy below it. */
     private static final String INHERIT_WRAPPER = "with-inherit";
 
+    /** Wraps a policy with text values, which release 1.3.0 would misread. It follows a copy with converted values. */
+    private static final String TEXT_WRAPPER = "with-text";
+
     /** Wraps a silence, which release 1.2.0 cannot decode. */
     private static final String SILENCE_WRAPPER = "with-silence";
 
@@ -94,9 +99,14 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             if (compatible != null) {
                 changes.add(compatible);
                 changes.add(wrap(GRANT_WRAPPER, entry.put));
-            } else if (entry.put instanceof PutPolicy put
-                    && PolicyInheritance.inherits(put.policy().definition())) {
-                changes.add(wrap(INHERIT_WRAPPER, put));
+            } else if (entry.put instanceof PutPolicy put) {
+                PolicyDefinition parsed = PolicyValues.parse(put.policy());
+                boolean inherits = PolicyInheritance.inherits(parsed.definition());
+                changes.add(inherits ? wrap(INHERIT_WRAPPER, new PutPolicy(parsed)) : new PutPolicy(parsed));
+                addIfText(changes, put, put.policy());
+            } else if (entry.put instanceof PutOperatorPolicy put) {
+                changes.add(new PutOperatorPolicy(PolicyValues.parse(put.policy())));
+                addIfText(changes, put, put.policy());
             } else if (entry.put instanceof DefinitionChange.PutSilence) {
                 changes.add(wrap(SILENCE_WRAPPER, entry.put));
             } else if (isCompactedQueue(entry.put)) {
@@ -110,6 +120,12 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return DefinitionsSnapshot.of(out.toByteArray());
     }
 
+    private static void addIfText(List<DefinitionChange> changes, DefinitionChange put, PolicyDefinition policy) {
+        if (PolicyValues.hasText(policy.definition())) {
+            changes.add(wrap(TEXT_WRAPPER, put));
+        }
+    }
+
     static boolean isCompactedQueue(DefinitionChange change) {
         return change instanceof DeclareQueue declare && declare.queue().kind().isCompacted();
     }
@@ -119,10 +135,11 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 name, Base64.getEncoder().encodeToString(encode(change).array()));
     }
 
-    private static DefinitionChange unwrap(DefinitionChange change) {
+    private static DefinitionChange unwrap(DefinitionChange change, boolean keepsText) {
         return change instanceof PutGlobalParameter global
-                        && List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER, SILENCE_WRAPPER, COMPACTED_WRAPPER)
-                                .contains(global.name())
+                        && (List.of(GRANT_WRAPPER, PAUSE_WRAPPER, INHERIT_WRAPPER, SILENCE_WRAPPER, COMPACTED_WRAPPER)
+                                        .contains(global.name())
+                                || (keepsText && global.name().equals(TEXT_WRAPPER)))
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
     }
@@ -139,10 +156,15 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     }
 
     static VhostDefinitions of(DefinitionsSnapshot snapshot, VhostName vhost) throws LinkException {
+        return of(snapshot, vhost, true);
+    }
+
+    /** @param keepsText whether policies keep their text values, or have them converted for older nodes */
+    static VhostDefinitions of(DefinitionsSnapshot snapshot, VhostName vhost, boolean keepsText) throws LinkException {
         try {
             DefinitionsImage image = DefinitionsImage.EMPTY;
             for (DefinitionChange change : new RecordReader(snapshot.bytes()).getList(ChangeCodec::read)) {
-                image = unwrap(change).applyTo(image).image();
+                image = unwrap(change, keepsText).applyTo(image).image();
             }
             if (image.vhost(vhost) == null) {
                 throw new LinkException("the other cluster has no vhost '" + vhost + "'");

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import tools.jackson.databind.JsonNode;
@@ -210,6 +211,24 @@ class CopiedDefinitionsTest extends TwoClusters {
         assertThat(observed).isNotEmpty().isSubsetOf(List.of(Set.of("old"), Set.of("limit", "new")));
         await().atMost(SOON).until(() -> length(second, "failed") == 1);
         assertThat(takeAll(second, "q")).containsExactly(1, 2);
+    }
+
+    @Test
+    void passiveClusterWithoutTheFlagsGetsConvertedValuesUntilItHasThem() throws Exception {
+        first.define(FeatureFlags.changeToEnable(Feature.POLICY_TEXT_VALUES.flag()));
+        first.define(FeatureFlags.changeToEnable(Feature.DEAD_LETTER_REASONS.flag()));
+        ok(first, "PUT", "/policies/$/p", """
+                {'pattern':'q','definition':{'ha-mode':'all','ha-replace-lost':'false','dead-letter-reasons':['maxlen']}}""");
+        AtomicReference<Map<String, Object>> copy = new AtomicReference<>();
+        second.onDefinitionsChanged((delta, image) ->
+                image.policies(new VhostName(vhost)).values().forEach(policy -> copy.set(policy.definition())));
+
+        follow(second, first);
+        assertThat(copy.get())
+                .isEqualTo(Map.of("ha-mode", "all", "ha-replace-lost", false, "dead-letter-reasons", List.of("maxlen")));
+
+        second.define(FeatureFlags.changeToEnable(Feature.POLICY_TEXT_VALUES.flag()));
+        await().atMost(SOON).untilAsserted(() -> assertThat(copy.get()).containsEntry("ha-replace-lost", "false"));
     }
 
     @Test

@@ -77,4 +77,27 @@ class VhostDefinitionsTest {
         assertThat(new RecordReader(snapshot.bytes()).getList(ChangeCodec::read))
                 .noneMatch(DefinitionChange.PutPolicy.class::isInstance);
     }
+
+    @Test
+    void convertsTextValuesForOlderFollowers() throws LinkException {
+        VhostName vhost = new VhostName("v");
+        PolicyDefinition text = new PolicyDefinition(vhost, "p", "", ApplyTo.ALL, 0, Map.of("diagnosis-period", "0"));
+        PolicyDefinition typed = new PolicyDefinition(vhost, "p", "", ApplyTo.ALL, 0, Map.of("diagnosis-period", 0L));
+        DefinitionsImage image = DefinitionsImage.EMPTY;
+        for (DefinitionChange change : List.of(
+                new PutVhost(new VhostDefinition(vhost, "", List.of())),
+                new DefinitionChange.PutPolicy(text),
+                new DefinitionChange.PutOperatorPolicy(text))) {
+            image = change.applyTo(image).image();
+        }
+
+        DefinitionsSnapshot snapshot = new VhostDefinitions(image, vhost).snapshot();
+
+        assertThat(new RecordReader(snapshot.bytes()).getList(ChangeCodec::read))
+                .contains(new DefinitionChange.PutPolicy(typed), new DefinitionChange.PutOperatorPolicy(typed))
+                .doesNotContain(new DefinitionChange.PutPolicy(text), new DefinitionChange.PutOperatorPolicy(text));
+        DefinitionsImage copy = VhostDefinitions.of(snapshot, vhost).image();
+        assertThat(copy.policies(vhost)).containsValue(text);
+        assertThat(copy.operatorPolicies(vhost)).containsValue(text);
+    }
 }

@@ -19,6 +19,19 @@ public final class PolicyValues {
         return Collections.unmodifiableMap(parsed);
     }
 
+    /** Returns the policy with parsed values if it {@link #hasText}, and otherwise the policy itself. */
+    public static PolicyDefinition parse(PolicyDefinition policy) {
+        return hasText(policy.definition())
+                ? new PolicyDefinition(
+                        policy.vhost(),
+                        policy.name(),
+                        policy.pattern(),
+                        policy.applyTo(),
+                        policy.priority(),
+                        parse(policy.definition()))
+                : policy;
+    }
+
     /** Whether two definitions mean the same, as {@code "true"} and {@code true} or {@code 2} and {@code 2.0} do. */
     public static boolean areEquivalent(Map<String, ?> first, Map<String, ?> second) {
         return canonical(first).equals(canonical(second));

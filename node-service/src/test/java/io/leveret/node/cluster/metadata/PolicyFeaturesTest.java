@@ -25,6 +25,14 @@ class PolicyFeaturesTest {
         assertThat(Feature.requiredBy(policy("x-message-deduplication", true))).isEmpty();
     }
 
+    @Test
+    void textValuesAndDeadLetterReasonsRequireTheirFlags() {
+        assertThat(Feature.requiredBy(policy("x-cache-ttl", "5"))).containsExactly(Feature.POLICY_TEXT_VALUES);
+        assertThat(Feature.requiredBy(policy("x-deduplication-header", "5"))).isEmpty();
+        assertThat(Feature.requiredBy(policy("dead-letter-reasons", "expired")))
+                .containsExactly(Feature.DEAD_LETTER_REASONS);
+    }
+
     private static PolicyDefinition policy(String key, Object value) {
         return new PolicyDefinition(new VhostName("/"), "p", "", ApplyTo.ALL, 0, Map.of(key, value));
     }

@@ -193,12 +193,12 @@ class RabbitMq4DefinitionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            ON, 'x-cache-ttl': 600000.0       | x-cache-ttl has no effect, because it is not a positive integer
-            ON, 'x-cache-size': 0             | x-cache-size has no effect, because it is not a positive integer
+            ON, 'x-cache-ttl': 600000.0       | x-cache-ttl has no effect, because it is not an integer from 1
+            ON, 'x-cache-size': 0             | x-cache-size has no effect, because it is not an integer from 1 to 1000000
             ON, 'x-cache-size': 1000001       | x-cache-size is limited to 1000000
             ON, 'x-deduplication-header': ''  | x-deduplication-header is empty
             ON, 'x-deduplication-header': 1   | x-deduplication-header has no effect, because it is not a string
-            'x-message-deduplication': 'True' | x-message-deduplication is not true or false
+            'x-message-deduplication': 'True' | x-message-deduplication has no effect, because it is not true or false
             'x-cache-ttl': 5                  | x-cache-ttl has no effect, because the queue has no x-message-deduplication
             """)
     void reportsInvalidDeduplicationArguments(String arguments, String warning) {

@@ -47,6 +47,41 @@ class PendingDeadLettersTest extends DeadLetterSourceFixture {
     }
 
     @Test
+    void nextLeaderSendsADeadLetterWhoseReasonIsNoLongerListed() {
+        StoredQueue target = declare("target", Map.of());
+        target.hasLeader = false;
+        source.inside(() -> source.leader.setReplicatingDeadLetters(true));
+        expire(List.of("a"), "target");
+
+        configure(Map.of("dead-letter-reasons", "rejected"));
+        source.failOver(settings);
+        expire(List.of("b"), "target");
+        target.hasLeader = true;
+        elapse();
+
+        assertThat(bodies(target)).containsExactly("a");
+        assertThat(source.state.live().count()).isZero();
+    }
+
+    @Test
+    void repeatedRequeueBeyondTheLimitIsDiscardedIfItsReasonIsNotListed() {
+        StoredQueue target = declare("target", Map.of());
+        configure(Map.of(
+                "dead-letter-routing-key", "target",
+                "dead-letter-reasons", "rejected",
+                "delayed-retry-type", "disabled",
+                "delivery-limit", 1L));
+        source.publish("a");
+
+        source.inside(() -> source.leader.restoreRequeues(
+                IdRangeSet.of(source.state.live().first().id()), new RequeueState(2, RequeueState.Death.EXHAUSTED)));
+        elapse();
+
+        assertThat(source.state.live().count()).isZero();
+        assertThat(target.messages).isEmpty();
+    }
+
+    @Test
     void leaderlessTargetBlocksNeitherDeliveriesNorOtherTargets() {
         StoredQueue down = declare("down", Map.of());
         StoredQueue up = declare("up", Map.of());
