@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.leveret.model.control.SettingsChange;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param effects how the effective settings of existing queues and exchanges change
  * @param kept the objects that pruning does not remove although the file lacks them, each with the reason
  * @param notes remarks on the objects of the file, including those that are skipped
+ * @param unmanaged the differences that the plan leaves alone: objects that the file lacks and that are not to be pruned,
+ *     and fields that it omits. Empty from a node of release 1.3.0
  */
 public record DefinitionsPlan(
         String id,
@@ -24,7 +27,8 @@ public record DefinitionsPlan(
         List<PlannedChange> changes,
         List<SettingsChange> effects,
         List<String> kept,
-        List<String> notes) {
+        List<String> notes,
+        List<String> unmanaged) {
     /** The kinds of objects that can be pruned, in the order of their removal. */
     public static final List<String> PRUNABLE_KINDS = List.of(
             "policies",
@@ -35,6 +39,25 @@ public record DefinitionsPlan(
             "exchanges",
             "permissions",
             "topic_permissions");
+
+    public DefinitionsPlan {
+        unmanaged = Objects.requireNonNullElse(unmanaged, List.of());
+    }
+
+    public DefinitionsPlan(
+            String id,
+            boolean isApplied,
+            List<PlannedChange> changes,
+            List<SettingsChange> effects,
+            List<String> kept,
+            List<String> notes) {
+        this(id, isApplied, changes, effects, kept, notes, List.of());
+    }
+
+    /** Returns this plan, marked as applied. */
+    public DefinitionsPlan asApplied() {
+        return new DefinitionsPlan(id, true, changes, effects, kept, notes, unmanaged);
+    }
 
     /**
      * A change to one object.
@@ -57,8 +80,8 @@ public record DefinitionsPlan(
      * A change to one field.
      *
      * @param field the field's path, such as {@code definition.ha-mode}
-     * @param before the old value as JSON, or {@code (hidden)}; absent if there is none
-     * @param after the new value as JSON, or {@code (hidden)}; absent if there is none
+     * @param before the old value as JSON, {@code (hidden)} or {@code (no password)}; absent if there is none
+     * @param after the new value as JSON, {@code (hidden)} or {@code (no password)}; absent if there is none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record FieldChange(

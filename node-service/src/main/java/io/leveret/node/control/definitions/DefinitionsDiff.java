@@ -26,6 +26,9 @@ final class DefinitionsDiff {
     private static final Pattern SECRET =
             Pattern.compile("(?i)passw|passphrase|secret|token|credential|(api|private|access).?key");
     private static final String HIDDEN = "(hidden)";
+    private static final String NO_PASSWORD = "(no password)";
+    private static final String PASSWORD_HASH = "password_hash";
+    private static final String METADATA = "metadata.";
 
     private final List<ObjectChange> changes = new ArrayList<>();
 
@@ -88,7 +91,7 @@ final class DefinitionsDiff {
     void update(Mac digest) {
         for (ObjectChange change : changes) {
             Map<String, JsonNode> after = flatten(change.after);
-            after.remove("password_hash");
+            after.remove(PASSWORD_HASH);
             digest.update(Json.toBytes(List.of(change.kind, flatten(change.before), after)));
         }
     }
@@ -104,7 +107,7 @@ final class DefinitionsDiff {
         Set<String> paths = new TreeSet<>(before.keySet());
         paths.addAll(after.keySet());
         paths.removeAll(Set.of("vhost", "name", "user", "component", "exchange", "source", "destination"));
-        paths.removeIf(path -> path.startsWith("metadata.") && json.has(path.substring("metadata.".length())));
+        paths.removeAll(paths.stream().map(METADATA::concat).toList());
         // A global parameter's value is free-form, so its name may be the only sign of a secret.
         String prefix = change.kind.equals("global parameter") ? name(json) + "." : "";
         List<FieldChange> fields = paths.stream()
@@ -121,19 +124,33 @@ final class DefinitionsDiff {
         if (value == null) {
             return null;
         }
+        if (path.equals(PASSWORD_HASH) && value.asString().isEmpty()) {
+            return NO_PASSWORD;
+        }
         String text = Json.MAPPER.writeValueAsString(PasswordRedactor.HIDDEN.redactValue(Json.toValue(value)));
         return SECRET.matcher(value.isArray() ? path + text : path).find() ? HIDDEN : text;
     }
 
+    /** Returns an object's values by path. An empty table of arguments or limits is not worth a line. */
     private static Map<String, JsonNode> flatten(JsonNode object) {
         Map<String, JsonNode> fields = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (field.getValue().isObject()) {
-                flatten(field.getValue()).forEach((path, value) -> fields.put(field.getKey() + "." + path, value));
+                addNested(field.getKey(), field.getValue(), fields);
             } else {
                 fields.put(field.getKey(), field.getValue());
             }
         }
         return fields;
+    }
+
+    private static void addNested(String prefix, JsonNode object, Map<String, JsonNode> fields) {
+        object.forEachEntry((name, value) -> {
+            if (value.isObject() && !value.isEmpty()) {
+                addNested(prefix + "." + name, value, fields);
+            } else {
+                fields.put(prefix + "." + name, value);
+            }
+        });
     }
 }

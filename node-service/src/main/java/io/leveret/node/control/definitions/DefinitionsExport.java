@@ -157,16 +157,15 @@ public final class DefinitionsExport {
         return arguments;
     }
 
-    static boolean isExported(ExchangeDefinition exchange) {
-        String name = exchange.name().value();
-        return !name.isEmpty() && !name.startsWith("amq.");
+    static boolean isExported(String exchange) {
+        return !exchange.isEmpty() && !exchange.startsWith("amq.");
     }
 
     private static List<ExportedExchange> exchanges(
             DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost, boolean isStable) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
-                .filter(exchange -> isExported(exchange) && !(isStable && RuntimeObjects.includes(exchange)))
+                .filter(exchange -> isExported(exchange.name().value()) && !(isStable && RuntimeObjects.includes(exchange)))
                 .map(exchange -> new ExportedExchange(
                         exchange.name().value(),
                         vhostOrNull(exchange.name().vhost(), withVhost),

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** The parsed entries of one or more definitions files that are imported together. Not thread-safe. */
 public final class DefinitionsFile {
@@ -25,6 +26,8 @@ public final class DefinitionsFile {
 
     static final List<String> SECTIONS =
             Stream.concat(CLUSTER_SECTIONS.stream(), VHOST_SECTIONS.stream()).toList();
+
+    private static final String UNKNOWN_SECTION = "unknown";
 
     /** Matches RabbitMQ versions up to 3.5, which supported only MD5 and so export no hashing algorithm. */
     private static final Pattern MD5_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
@@ -38,6 +41,14 @@ public final class DefinitionsFile {
     private boolean hasPolicyList;
     private boolean isFromLeveret;
     private boolean isFromRabbitMq4;
+    private boolean namesExporter;
+    private Purpose purpose = Purpose.IMPORT;
+
+    private enum Purpose {
+        IMPORT,
+        PLAN,
+        MIGRATION
+    }
 
     /** @param targetVhost the vhost to import all objects into; null to use each object's vhost field */
     DefinitionsFile(@Nullable VhostName targetVhost) {
@@ -58,6 +69,13 @@ public final class DefinitionsFile {
         isFromRabbitMq4 |= Stream.of("rabbit_version", "rabbitmq_version")
                 .map(field -> json.path(field).asString(""))
                 .anyMatch(RABBITMQ_4_OR_LATER.asMatchPredicate());
+        // Leveret's export of one vhost has only rabbit_version.
+        namesExporter |= json.has("product_name") || json.has("rabbitmq_version");
+        UnknownFields.ofFile(json, SECTIONS).forEach((field, reason) -> {
+            ImportEntry entry = new ImportEntry(UNKNOWN_SECTION, prefix + field, MissingNode.getInstance(), null);
+            entry.skip(reason);
+            byKind.computeIfAbsent(UNKNOWN_SECTION, key -> new ArrayList<>()).add(entry);
+        });
         CLUSTER_SECTIONS.forEach(kind -> add(prefix, json, kind));
         VHOST_SECTIONS.forEach(kind -> add(prefix, json, kind));
         return this;
@@ -102,6 +120,40 @@ public final class DefinitionsFile {
                 .filter(entry -> entry.optionalString("name").startsWith("amq."))
                 .forEach(entry -> entry.skip("names with 'amq.' belong to the broker. Rename the queue"));
         return this;
+    }
+
+    /** Marks the file as the state that the cluster should have, rather than as objects to add. */
+    DefinitionsFile forPlan() {
+        purpose = Purpose.PLAN;
+        return this;
+    }
+
+    /** Marks the file as the definitions of a cluster that is being migrated. */
+    public DefinitionsFile forMigration() {
+        purpose = Purpose.MIGRATION;
+        return this;
+    }
+
+    boolean isForPlan() {
+        return purpose == Purpose.PLAN;
+    }
+
+    /** Whether all objects go into one vhost, and cluster-wide sections are ignored. */
+    boolean hasTargetVhost() {
+        return targetVhost != null;
+    }
+
+    /**
+     * Whether a planned entry moves here from another broker, so that its notes should compare the two. An import assumes
+     * this for the new and changed objects of any file that is not Leveret's. A plan needs the file to say so.
+     */
+    boolean isMigrating(ImportEntry entry) {
+        return !entry.isOmitted()
+                && switch (purpose) {
+                    case MIGRATION -> true;
+                    case IMPORT -> !isFromLeveret && !entry.isUnchanged();
+                    case PLAN -> namesExporter && !isFromLeveret && !entry.isUnchanged();
+                };
     }
 
     /** Whether the file has a "policies" section, as exports do. If not, the policies of its queues are unknown. */

@@ -1,6 +1,5 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -9,7 +8,6 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.definitions.ImportPlan.Step;
@@ -17,23 +15,19 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.spi.VhostInitializer;
 import io.leveret.node.runtime.Randomness;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * A single import of definitions, which is planned without side effects and may then be applied. It adds and replaces
@@ -58,18 +52,15 @@ public final class DefinitionsImport {
     private final Definitions store;
     private final DefinitionsFile file;
     private final ImportPlan plan;
-    private final PolicyReview review;
     private final ClusterImage cluster;
     private int submitted;
     private boolean isApplied;
 
-    private DefinitionsImport(
-            Definitions store, DefinitionsFile file, ImportPlan plan, PolicyReview review, ClusterImage cluster) {
+    private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan, ClusterImage cluster) {
         this.cluster = cluster;
         this.store = store;
         this.file = file;
         this.plan = plan;
-        this.review = review;
     }
 
     static DefinitionsImport plan(
@@ -79,29 +70,22 @@ public final class DefinitionsImport {
             DefinitionsFile file,
             @Nullable UserName importer) {
         ClusterImage cluster = Await.result(store.clusterUpToDate());
-        Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
-                .map(NodeName::value)
-                .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
-        ImportNotes notes = new ImportNotes(nodes, file);
-        SettingsImportPlanner settings = new SettingsImportPlanner(file, plan, notes, new FeatureFlags(cluster));
+        SettingsImportPlanner settings = new SettingsImportPlanner(file, plan, new FeatureFlags(cluster));
         new AccessImportPlanner(file, plan, vhostInitializer, randomness).planAll(importer);
         settings.planBeforeQueues();
-        new TopologyImportPlanner(plan, notes).planAll(file);
+        new TopologyImportPlanner(file, plan).planAll();
         settings.planAfterQueues();
-        ImportNotes.checkPolicyMatches(file.entries("policies"), plan.image());
-        PatternReview.addNotes(file);
-        PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
-        review.notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
-        return new DefinitionsImport(store, file, plan, review, cluster);
+        DefinitionsImport planned = new DefinitionsImport(store, file, plan, cluster);
+        if (!file.isForPlan()) {
+            planned.addNotes(plan.image());
+        }
+        return planned;
     }
 
-    /** Returns all data nodes, including those that are down or still starting. */
-    private static Set<NodeName> dataNodes(ClusterImage cluster) {
-        Set<NodeName> nodes = new HashSet<>(cluster.nodes().keySet());
-        nodes.addAll(cluster.addresses().keySet());
-        cluster.nodes().values().stream().filter(ClusterNode::isWitness).forEach(node -> nodes.remove(node.name()));
-        return nodes;
+    /** Adds the notes that depend on the final definitions, which for a plan are those after pruning. */
+    void addNotes(DefinitionsImage result) {
+        new ImportNotes(file, cluster, result).addAll();
     }
 
     /**
@@ -112,7 +96,9 @@ public final class DefinitionsImport {
      */
     public Map<JsonNode, String> differences(JsonNode sourceQueues) {
         Map<JsonNode, String> differences = new IdentityHashMap<>();
-        review.notes(sourceQueues).forEach((entry, note) -> differences.put(entry.json(), note));
+        new PolicyReview(file, plan.image(), cluster)
+                .notes(sourceQueues)
+                .forEach((entry, note) -> differences.put(entry.json(), note));
         file.entries()
                 .forEach(entry -> entry.differences()
                         .forEach(note -> differences.merge(entry.json(), note, (first, next) -> first + "; " + next)));

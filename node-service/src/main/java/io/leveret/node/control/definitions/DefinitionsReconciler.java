@@ -96,6 +96,7 @@ final class DefinitionsReconciler {
                 }
             }
         }
+        additions.addNotes(after);
         DefinitionsDiff diff = new DefinitionsDiff(before, after);
         diff.update(digest);
         return new DefinitionsPlan(
@@ -106,7 +107,8 @@ final class DefinitionsReconciler {
                 pruning.kept(),
                 additions.report().remarks().stream()
                         .map(PasswordRedactor.HIDDEN::redact)
-                        .toList());
+                        .toList(),
+                pruning.unmanaged());
     }
 
     private static DefinitionChange toBatch(VhostName vhost, List<PolicyReplacement> replacements) {

@@ -169,7 +169,7 @@ public final class DefinitionsResource {
     private HandlerResponse reconcile(ControlRequest request, @Nullable VhostName vhost, boolean shouldApply) {
         JsonNode json = parse(request);
         PlanValidator.checkSections(json);
-        DefinitionsFile file = new DefinitionsFile(vhost).add("", json).skipReservedQueues();
+        DefinitionsFile file = new DefinitionsFile(vhost).add("", json).skipReservedQueues().forPlan();
         MetadataStore store = resources.requireWritable();
         if (shouldApply) {
             List.of(Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION).forEach(resources::requireFeature);
@@ -189,8 +189,7 @@ public final class DefinitionsResource {
         if (!shouldApply) {
             return HandlerResponse.ok(plan);
         }
-        DefinitionsPlan applied =
-                new DefinitionsPlan(plan.id(), true, plan.changes(), plan.effects(), plan.kept(), plan.notes());
+        DefinitionsPlan applied = plan.asApplied();
         checkPlanId(request.query().getOrDefault("plan", ""), plan);
         if (plan.changes().isEmpty()) {
             return HandlerResponse.ok(applied).asNoOpIf(true);

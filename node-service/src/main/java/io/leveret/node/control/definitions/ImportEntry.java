@@ -5,8 +5,10 @@ import io.leveret.model.view.ImportedObject;
 import io.leveret.model.view.ImportedObject.Result;
 import io.leveret.node.control.http.Json;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -17,6 +19,7 @@ final class ImportEntry {
     private final @Nullable VhostName targetVhost;
     private final List<String> notes = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
+    private final Set<OmittedField> keptFields = EnumSet.noneOf(OmittedField.class);
     private String location;
     private Result result = Result.UNCHANGED;
 
@@ -88,7 +91,7 @@ final class ImportEntry {
                 optionalString("exchange"));
     }
 
-    private String name() {
+    String name() {
         return switch (kind) {
             case "bindings" -> optionalString("source") + " -> " + optionalString("destination");
             case "permissions", "topic_permissions" -> optionalString("user");
@@ -138,6 +141,19 @@ final class ImportEntry {
     void refuseField(String field, String reason) {
         location += "." + field;
         refuse(reason);
+    }
+
+    /** Records that the cluster has a value for a field that the entry omits, and keeps it. */
+    void keep(OmittedField field) {
+        keptFields.add(field);
+    }
+
+    boolean keeps(OmittedField field) {
+        return keptFields.contains(field);
+    }
+
+    boolean isUnchanged() {
+        return result == Result.UNCHANGED;
     }
 
     boolean isRefused() {

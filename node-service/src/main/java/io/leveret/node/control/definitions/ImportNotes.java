@@ -1,10 +1,12 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.DelayedRetry;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
@@ -12,38 +14,83 @@ import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.node.bridge.plan.BrokerAddress;
+import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.queue.Deduplication;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Adds warnings to the import report for objects that are valid but may not behave as expected. Deterministic. */
 final class ImportNotes {
     private static final String PURPOSE_ARGUMENT = RuntimeObjects.PURPOSE_ARGUMENT;
     private static final Set<String> EXCHANGE_ARGUMENTS = Set.of("x-delayed-type", PURPOSE_ARGUMENT);
 
-    private final Set<String> nodes;
-    private final boolean isFromRabbitMq4;
-    private final boolean isFromLeveret;
+    private final DefinitionsFile file;
+    private final ClusterImage cluster;
+    private final DefinitionsImage image;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
-    /** @param nodes the names of the nodes of this cluster */
-    ImportNotes(Set<String> nodes, DefinitionsFile file) {
-        this.nodes = nodes;
-        this.isFromRabbitMq4 = file.isFromRabbitMq4();
-        this.isFromLeveret = file.isFromLeveret();
+    /** @param image the definitions after all changes, including removals */
+    ImportNotes(DefinitionsFile file, ClusterImage cluster, DefinitionsImage image) {
+        this.file = file;
+        this.cluster = cluster;
+        this.image = image;
     }
 
-    /** @param image the definitions, including the policies of the file */
-    void checkQueue(ImportEntry entry, QueueDefinition queue, DefinitionsImage image) {
+    void addAll() {
+        DefinitionsFile.SECTIONS.forEach(
+                section -> imported(section).forEach(entry -> UnknownFields.addNotes(section, entry)));
+        imported("parameters").forEach(this::checkParameter);
+        imported("policies").forEach(entry -> checkPolicyKeys(entry, image.policies(entry.vhost())));
+        imported("queues").forEach(this::checkQueue);
+        checkPolicyMatches(file.entries("policies"), image);
+        PatternReview.addNotes(file);
+        new PolicyReview(file, image, cluster).notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
+    }
+
+    private Stream<ImportEntry> imported(String section) {
+        return file.entries(section).stream().filter(entry -> !entry.isOmitted());
+    }
+
+    private void checkParameter(ImportEntry entry) {
+        switch (entry.optionalString("component")) {
+            case ParameterDefinition.OPERATOR_POLICY -> checkPolicyKeys(entry, image.operatorPolicies(entry.vhost()));
+            case ShovelReader.COMPONENT -> checkShovel(entry, image);
+            default -> {}
+        }
+    }
+
+    /** Adds the notes that depend on the queue's policies. */
+    private void checkQueue(ImportEntry entry) {
+        QueueDefinition queue = Objects.requireNonNull(image.queues(entry.vhost()).get(entry.name()));
+        Map<String, Object> policy = matchers.forQueue(image, queue).definition();
+        DelayedRetry.warnings(queue.arguments(), policy).forEach(entry::addDifference);
+        Deduplication.warnings(queue.arguments(), policy).forEach(entry::addDifference);
+        if (!file.isMigrating(entry) || file.isFromLeveret()) {
+            return;
+        }
+        Deduplication deduplication = Deduplication.of(queue.arguments(), policy);
+        if (deduplication != null) {
+            checkDeduplicationPlugin(entry, queue, deduplication);
+        }
+        if (file.isFromRabbitMq4() && queue.type().countsDeliveries()) {
+            checkQuorumDefaults(entry, queue, policy);
+        }
+    }
+
+    static void checkArguments(ImportEntry entry, QueueDefinition queue) {
         List<String> inapplicable = queue.type().inapplicableArgumentsOf(queue.arguments());
         for (String name : queue.arguments().keySet()) {
             PolicyKey key = PolicyKey.ofArgument(name);
@@ -54,19 +101,6 @@ final class ImportNotes {
             } else {
                 checkArgument(entry, name, key != null || name.equals(PURPOSE_ARGUMENT));
             }
-        }
-        if (entry.isOmitted()) {
-            return;
-        }
-        Map<String, Object> policy = matchers.forQueue(image, queue).definition();
-        DelayedRetry.warnings(queue.arguments(), policy).forEach(entry::addDifference);
-        Deduplication.warnings(queue.arguments(), policy).forEach(entry::addDifference);
-        Deduplication deduplication = Deduplication.of(queue.arguments(), policy);
-        if (deduplication != null && !isFromLeveret) {
-            checkDeduplicationPlugin(entry, queue, deduplication);
-        }
-        if (isFromRabbitMq4 && queue.type().countsDeliveries()) {
-            checkQuorumDefaults(entry, queue, policy);
         }
     }
 
@@ -121,17 +155,21 @@ final class ImportNotes {
         }
     }
 
-    void checkPolicyKeys(ImportEntry entry, PolicyDefinition policy) {
+    private void checkPolicyKeys(ImportEntry entry, Map<String, PolicyDefinition> policies) {
+        PolicyDefinition policy = Objects.requireNonNull(policies.get(entry.name()));
         if (policy.applyTo() == ApplyTo.STREAMS) {
             entry.addDifference(IneffectiveSettings.warning("it", IneffectiveSettings.NO_STREAMS));
             return;
         }
         IneffectiveSettings.checkKeys(policy.definition().keySet()).forEach(entry::addDifference);
-        if (isFromRabbitMq4 && policy.applyTo().coversClassicQueues() && SourcePolicies.isForClassicSince4(policy)) {
+        if (file.isFromRabbitMq4() && file.isMigrating(entry) && policy.applyTo().coversClassicQueues() && SourcePolicies.isForClassicSince4(policy)) {
             entry.addDifference("it applies to classic queues in RabbitMQ 4, but not here, because of"
                     + " queue-leader-locator. Use queue-master-locator for them");
         }
         if (policy.definition().get(PolicyKey.HA_PARAMS.key()) instanceof List<?> namedNodes) {
+            Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
+                    .map(NodeName::value)
+                    .collect(Collectors.toSet());
             List<String> unknown = namedNodes.stream()
                     .map(String::valueOf)
                     .filter(node -> !nodes.contains(node))
@@ -143,7 +181,7 @@ final class ImportNotes {
     }
 
     /** Adds a note to each policy that matches no queue, or that ties on priority with another policy. */
-    static void checkPolicyMatches(List<ImportEntry> policies, DefinitionsImage image) {
+    private static void checkPolicyMatches(List<ImportEntry> policies, DefinitionsImage image) {
         policies.stream()
                 .filter(entry -> !entry.isOmitted())
                 .collect(Collectors.groupingBy(ImportEntry::vhost))
@@ -189,7 +227,7 @@ final class ImportNotes {
     }
 
     /** Warns if a shovel's URI omits the vhost, which then means "/" rather than the shovel's own vhost. */
-    static void checkShovel(ImportEntry entry, DefinitionsImage image) {
+    private static void checkShovel(ImportEntry entry, DefinitionsImage image) {
         JsonNode shovel = entry.json().path("value");
         for (String endpoint : List.of("src", "dest")) {
             String queue = shovel.path(endpoint + "-queue").asString("");

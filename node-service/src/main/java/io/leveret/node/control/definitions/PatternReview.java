@@ -34,13 +34,13 @@ final class PatternReview {
         }
         PatternReview queues = new PatternReview(file, "queues");
         PatternReview exchanges = new PatternReview(file, "exchanges");
-        for (ImportEntry permission : file.entries("permissions")) {
+        for (ImportEntry permission : migrating(file, "permissions")) {
             for (String field : List.of("configure", "write", "read")) {
                 queues.check(permission, field);
                 exchanges.check(permission, field);
             }
         }
-        for (ImportEntry policy : file.entries("policies")) {
+        for (ImportEntry policy : migrating(file, "policies")) {
             if (ApplyTo.of(policy.optionalString("apply-to"))
                     .orElse(ApplyTo.ALL)
                     .coversExchanges()) {
@@ -49,15 +49,19 @@ final class PatternReview {
         }
     }
 
+    private static List<ImportEntry> migrating(DefinitionsFile file, String section) {
+        return file.entries(section).stream().filter(file::isMigrating).toList();
+    }
+
     private void check(ImportEntry entry, String field) {
         List<String> names = namesByVhost.get(entry.rawVhostName());
-        if (names == null || entry.isOmitted()) {
+        if (names == null) {
             return;
         }
         String pattern = entry.optionalString(field);
         String affected = affectedByVhostAndPattern.computeIfAbsent(
                 List.of(entry.rawVhostName(), pattern),
-                key -> PolicyReview.describeNames(names.stream()
+                key -> NameList.of(names.stream()
                         .filter(new RabbitMqPattern(pattern)::differsFor)
                         .toList()));
         if (!affected.isEmpty()) {

@@ -10,8 +10,11 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,28 +24,35 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Finds the queues in a definitions file that would get a different policy or fewer mirrors than in the source cluster,
- * and the policies responsible. Used by imports and {@code migrate check}. Deterministic.
+ * Finds the migrating queues of a definitions file that would get a different policy or fewer mirrors than in the source cluster,
+ * and the policies responsible. Deterministic.
  */
 final class PolicyReview {
     private static final String NAME = "name";
-    private static final int MAX_LISTED_NAMES = 5;
 
     private final DefinitionsFile file;
     private final DefinitionsImage image;
     private final Set<NodeName> dataNodes;
 
     /** @param image the definitions after the import */
-    PolicyReview(DefinitionsFile file, DefinitionsImage image, Set<NodeName> dataNodes) {
+    PolicyReview(DefinitionsFile file, DefinitionsImage image, ClusterImage cluster) {
         this.file = file;
         this.image = image;
-        this.dataNodes = dataNodes;
+        this.dataNodes = dataNodes(cluster);
+    }
+
+    /** Returns all data nodes, including those that are down or still starting. */
+    private static Set<NodeName> dataNodes(ClusterImage cluster) {
+        Set<NodeName> nodes = new HashSet<>(cluster.nodes().keySet());
+        nodes.addAll(cluster.addresses().keySet());
+        cluster.nodes().values().stream().filter(ClusterNode::isWitness).forEach(node -> nodes.remove(node.name()));
+        return nodes;
     }
 
     /** Returns warnings by entry. {@code sourceQueues} is RabbitMQ's {@code /api/queues}, or {@code MissingNode}. */
     Map<ImportEntry, String> notes(JsonNode sourceQueues) {
         Map<ImportEntry, String> notes = new HashMap<>();
-        if (!file.hasPolicyList()) {
+        if (!file.hasPolicyList() || file.entries().noneMatch(file::isMigrating)) {
             return notes;
         }
         Map<List<String>, JsonNode> sourceByName = new HashMap<>();
@@ -93,8 +103,8 @@ final class PolicyReview {
         return new SourcePolicies(policies, file);
     }
 
-    private static void addNote(Map<ImportEntry, String> notes, ImportEntry entry, @Nullable String note) {
-        if (note != null && !entry.isOmitted()) {
+    private void addNote(Map<ImportEntry, String> notes, ImportEntry entry, @Nullable String note) {
+        if (note != null && file.isMigrating(entry)) {
             notes.put(entry, note);
         }
     }
@@ -145,7 +155,7 @@ final class PolicyReview {
                         .formatted(
                                 type.keyword(),
                                 keys,
-                                names.isEmpty() ? "those that match" : describeNames(names),
+                                names.isEmpty() ? "those that match" : NameList.of(names),
                                 outranked == null ? "" : ", and outranks the mirroring policy '" + outranked + "'",
                                 "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, type)));
             }
@@ -166,13 +176,5 @@ final class PolicyReview {
                 .map(PolicyDefinition::name)
                 .findFirst()
                 .orElse(null);
-    }
-
-    static String describeNames(List<String> names) {
-        return names.stream()
-                        .limit(MAX_LISTED_NAMES)
-                        .map(name -> "'" + name + "'")
-                        .collect(Collectors.joining(", "))
-                + (names.size() > MAX_LISTED_NAMES ? " and " + (names.size() - MAX_LISTED_NAMES) + " more" : "");
     }
 }

@@ -1,9 +1,12 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.BindingDefinition.Destination;
+import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
@@ -16,26 +19,32 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.resource.access.UserResource;
+import io.leveret.node.control.view.RoutingGraph;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans the removal of the objects that a definitions file lacks, in the vhosts that it names. Not thread-safe. */
+/**
+ * Plans the removal of the objects that a definitions file lacks, in the vhosts that it names. Whatever stays also keeps
+ * its {@linkplain KeptRoutes routes} and {@linkplain KeptPolicies policies}. Not thread-safe.
+ */
 final class PrunePlanner {
     private final DefinitionsFile file;
+    private final FileIndex index;
     private final DefinitionsImage before;
+
+    /** The definitions after the import, which also has the defaults of new vhosts. */
+    private final DefinitionsImage imported;
+
     private final Set<String> kinds;
     private final @Nullable UserName caller;
-
-    /** The identities of the file's objects, including those that the import skips. */
-    private final Set<List<Object>> listed = new HashSet<>();
 
     private final List<Removal> removals = new ArrayList<>();
     private final List<String> kept = new ArrayList<>();
@@ -48,7 +57,9 @@ final class PrunePlanner {
     PrunePlanner(DefinitionsFile file, DefinitionsImport additions, String kinds, @Nullable UserName caller) {
         this.file = file;
         this.before = additions.cluster().definitions();
-        this.image = additions.result();
+        this.index = new FileIndex(file);
+        this.imported = additions.result();
+        this.image = imported;
         this.caller = caller;
         this.kinds = Stream.of(kinds.split(",", -1))
                 .map(kind -> kind.strip().replace('-', '_'))
@@ -62,6 +73,11 @@ final class PrunePlanner {
 
     List<String> kept() {
         return kept;
+    }
+
+    /** Describes the differences between the file and the {@link #result} that are not {@linkplain #kept kept} by pruning. */
+    List<String> unmanaged() {
+        return new UnmanagedObjects(file, index, image, kinds).describe();
     }
 
     /** Returns the definitions as they will be after the import and the removals. */
@@ -78,13 +94,10 @@ final class PrunePlanner {
             throw ControlApiException.badRequest(
                     "cannot prune during a migration, because the other cluster may have messages for these queues");
         }
-        indexFile();
         Set<String> named = file.namedVhosts();
-        for (VhostName vhost : before.vhosts().keySet()) {
+        for (VhostName vhost : imported.vhosts().keySet()) {
             if (named.contains(vhost.value())) {
-                planSettings(vhost);
-                planQueues(vhost, queues);
-                planRouting(vhost);
+                planSettingsAndTopology(vhost, queues);
                 planPermissions(vhost);
             }
         }
@@ -96,78 +109,73 @@ final class PrunePlanner {
                     "cannot prune '" + kind + "'. The kinds are " + String.join(", ", DefinitionsPlan.PRUNABLE_KINDS));
         }
         // A misspelt section must not read as an empty one.
-        String section = sectionOf(kind);
+        String section = FileIndex.sectionOf(kind);
         if (!file.hasSection(section)) {
             throw ControlApiException.badRequest("cannot prune " + kind + ", because the file has no list '" + section
                     + "' that applies. To remove all, add an empty one");
         }
     }
 
-    private static String sectionOf(String kind) {
-        return kind.equals("operator_policies") ? "parameters" : kind;
-    }
-
-    private void indexFile() {
-        index("policies", "name");
-        index("parameters", "component", "name");
-        index("queues", "name");
-        index("exchanges", "name");
-        index("bindings", "source", "destination_type", "destination", "routing_key", "arguments");
-        index("permissions", "user");
-        index("topic_permissions", "user", "exchange");
-        for (ImportEntry vhost : file.entries("vhosts")) {
-            if (!vhost.json().path("limits").isEmpty()) {
-                listed.add(List.of("parameters", vhost.optionalString("name"), List.of("vhost-limits", "limits")));
-            }
-        }
-    }
-
-    private void index(String section, String... fields) {
-        for (ImportEntry entry : file.entries(section)) {
-            List<?> key = Stream.of(fields)
-                    .map(field -> field.equals("arguments") ? entry.arguments() : entry.optionalString(field))
-                    .toList();
-            listed.add(List.of(section, entry.rawVhostName(), key));
-        }
-    }
-
     private boolean isSurplus(String kind, VhostName vhost, Object... key) {
-        return kinds.contains(kind) && !listed.contains(List.of(sectionOf(kind), vhost.value(), List.of(key)));
+        return kinds.contains(kind) && !index.has(kind, vhost, key);
     }
 
     private boolean isSurplus(ExchangeDefinition exchange) {
-        return DefinitionsExport.isExported(exchange)
+        String name = exchange.name().value();
+        return DefinitionsExport.isExported(name)
                 && !RuntimeObjects.includes(exchange)
-                && isSurplus(
-                        "exchanges", exchange.name().vhost(), exchange.name().value());
+                && isSurplus("exchanges", exchange.name().vhost(), name);
     }
 
-    private boolean isNeeded(BindingDefinition binding) {
-        List<Object> key = List.of(
-                binding.source().value(),
-                binding.destination().kind().name().toLowerCase(Locale.ROOT),
-                binding.destination().name(),
-                binding.bindingKey(),
-                TopologyImportPlanner.exportedArguments(binding.arguments()));
-        return listed.contains(List.of("bindings", binding.vhost().value(), key))
-                || RuntimeObjects.includes(binding, image);
-    }
+    private void planSettingsAndTopology(VhostName vhost, QueuePruner pruner) {
+        List<String> unlisted = imported.queues(vhost).values().stream()
+                .filter(queue -> !RuntimeObjects.includes(queue))
+                .map(queue -> queue.name().value())
+                .filter(queue -> !index.has("queues", vhost, queue))
+                .toList();
+        List<String> surplus = kinds.contains("queues") ? unlisted : List.of();
+        Map<String, String> used = pruner.findUsed(vhost, surplus);
+        KeptPolicies policies = new KeptPolicies(index, imported, vhost, kinds);
+        if (Stream.of("queues", "bindings", "exchanges").noneMatch(kinds::contains)) {
+            planSettings(vhost, policies);
+            return;
+        }
+        KeptRoutes routes;
+        do {
+            routes = new KeptRoutes(index, imported, vhost, policies.matcher());
+            unlisted.stream().filter(queue -> surplus.isEmpty() || used.containsKey(queue)).forEach(routes::addQueue);
+        } while (policies.releaseUnused(routes));
 
-    private void planSettings(VhostName vhost) {
-        for (String name : before.policies(vhost).keySet()) {
-            if (isSurplus("policies", vhost, name)) {
-                add(describe("policy", name, vhost), new DefinitionChange.DeletePolicy(vhost, name), null);
+        planSettings(vhost, policies);
+        for (String queue : surplus) {
+            String reason = used.getOrDefault(queue, routes.reasonFor(RoutingGraph.queue(queue)));
+            var deletion = new DefinitionChange.DeleteQueue(new QueueName(vhost, queue));
+            if (!removeOrKeep(describe("queue", queue, vhost), deletion, reason, routes)) {
+                routes.addQueue(queue);
             }
         }
-        for (String name : before.operatorPolicies(vhost).keySet()) {
-            if (isSurplus("operator_policies", vhost, "operator_policy", name)) {
+        planBindings(vhost, routes);
+        planExchanges(vhost, routes);
+    }
+
+    private void planSettings(VhostName vhost, KeptPolicies policies) {
+        for (String name : imported.policies(vhost).keySet()) {
+            if (isSurplus("policies", vhost, name)) {
+                add(
+                        describe("policy", name, vhost),
+                        new DefinitionChange.DeletePolicy(vhost, name),
+                        policies.reasonFor("policies", name));
+            }
+        }
+        for (String name : imported.operatorPolicies(vhost).keySet()) {
+            if (isSurplus("operator_policies", vhost, name)) {
                 add(
                         describe("operator policy", name, vhost),
                         new DefinitionChange.DeleteOperatorPolicy(vhost, name),
-                        null);
+                        policies.reasonFor("operator_policies", name));
             }
         }
-        for (ParameterDefinition parameter : before.parameters(vhost)) {
+        for (ParameterDefinition parameter : imported.parameters(vhost)) {
             if (isSurplus("parameters", vhost, parameter.component(), parameter.name())) {
                 boolean isInternal =
                         parameter.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get("internal"));
@@ -179,45 +187,66 @@ final class PrunePlanner {
         }
     }
 
-    private void planQueues(VhostName vhost, QueuePruner queues) {
-        List<QueueName> surplus = before.queues(vhost).values().stream()
-                .filter(queue -> !RuntimeObjects.includes(queue))
-                .map(QueueDefinition::name)
-                .filter(queue -> isSurplus("queues", vhost, queue.value()))
-                .toList();
-        Map<String, String> used =
-                queues.findUsed(vhost, surplus.stream().map(QueueName::value).toList());
-        for (QueueName queue : surplus) {
-            add(
-                    describe("queue", queue.value(), vhost),
-                    new DefinitionChange.DeleteQueue(queue),
-                    used.get(queue.value()));
+    private void planBindings(VhostName vhost, KeptRoutes routes) {
+        if (!kinds.contains("bindings")) {
+            return;
         }
-    }
-
-    private void planRouting(VhostName vhost) {
-        Collection<ExchangeDefinition> exchanges = before.exchanges(vhost).values();
-        for (ExchangeDefinition exchange : exchanges) {
-            for (BindingDefinition binding : before.bindingsFrom(exchange.name())) {
-                if (kinds.contains("bindings") && image.hasBinding(binding) && !isNeeded(binding)) {
-                    String name = binding.source().value() + " -> "
-                            + binding.destination().name();
-                    add(describe("binding", name, vhost), new DefinitionChange.Unbind(binding), null);
+        for (ExchangeDefinition exchange : imported.exchanges(vhost).values()) {
+            for (BindingDefinition binding : imported.bindingsFrom(exchange.name())) {
+                if (image.hasBinding(binding) && !index.has(binding) && !index.isTemporary(binding, imported)) {
+                    removeOrKeep(
+                            describe("binding", FileIndex.nameOf(binding), vhost),
+                            new DefinitionChange.Unbind(binding),
+                            reasonToKeep(binding, routes),
+                            routes);
                 }
             }
         }
-        for (ExchangeDefinition exchange : exchanges) {
-            if (isSurplus(exchange) && image.exchange(exchange.name()) != null) {
-                add(
-                        describe("exchange", exchange.name().value(), vhost),
-                        new DefinitionChange.DeleteExchange(exchange.name(), true),
-                        image.bindingsFrom(exchange.name()).isEmpty() ? protection(exchange) : "it has bindings");
+    }
+
+    private @Nullable String reasonToKeep(BindingDefinition binding, KeptRoutes routes) {
+        Destination destination = binding.destination();
+        QueueDefinition queue =
+                destination.kind() == Kind.QUEUE ? imported.queues(binding.vhost()).get(destination.name()) : null;
+        return queue != null && RuntimeObjects.includes(queue) ? "its queue is temporary" : routes.reasonFor(binding);
+    }
+
+    /** Removes the exchanges from the last of a chain to the first, because each takes the bindings to it along. */
+    private void planExchanges(VhostName vhost, KeptRoutes routes) {
+        Map<ExchangeName, String> reasons = new LinkedHashMap<>();
+        Deque<ExchangeName> pending = imported.exchanges(vhost).values().stream()
+                .map(ExchangeDefinition::name)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!pending.isEmpty()) {
+            ExchangeName name = pending.remove();
+            ExchangeDefinition exchange = image.exchange(name);
+            if (exchange != null && isSurplus(exchange)) {
+                var deletion = new DefinitionChange.DeleteExchange(name, true);
+                DefinitionChange.AppliedChange applied = deletion.applyTo(image);
+                String reason = reasonToKeep(exchange, routes);
+                reason = reason != null ? reason : checkCascade(applied.delta(), routes);
+                if (reason == null) {
+                    remove(describe("exchange", name.value(), vhost), deletion, applied);
+                    applied.delta().bindingsRemoved().forEach(binding -> pending.add(binding.source()));
+                } else {
+                    reasons.put(name, reason);
+                }
             }
         }
+        reasons.forEach((name, reason) -> {
+            if (image.exchange(name) != null) {
+                kept.add(describe("exchange", name.value(), vhost) + ": " + reason);
+            }
+        });
+    }
+
+    private @Nullable String reasonToKeep(ExchangeDefinition exchange, KeptRoutes routes) {
+        String reason = protection(exchange, routes);
+        return reason != null || image.bindingsFrom(exchange.name()).isEmpty() ? reason : "it has bindings";
     }
 
     private void planPermissions(VhostName vhost) {
-        for (PermissionDefinition permission : before.permissions(vhost)) {
+        for (PermissionDefinition permission : imported.permissions(vhost)) {
             UserName user = permission.user();
             if (isSurplus("permissions", vhost, user.value())) {
                 add(
@@ -226,7 +255,7 @@ final class PrunePlanner {
                         protection(user));
             }
         }
-        for (TopicPermissionDefinition permission : before.topicPermissions(vhost)) {
+        for (TopicPermissionDefinition permission : imported.topicPermissions(vhost)) {
             UserName user = permission.user();
             if (isSurplus("topic_permissions", vhost, user.value(), permission.exchange())) {
                 add(
@@ -237,11 +266,11 @@ final class PrunePlanner {
         }
     }
 
-    private static @Nullable String protection(ExchangeDefinition exchange) {
+    private static @Nullable String protection(ExchangeDefinition exchange, KeptRoutes routes) {
         if (DelayQueue.isNeededBy(exchange)) {
             return "it may have delayed messages";
         }
-        return exchange.isInternal() ? "it is internal" : null;
+        return exchange.isInternal() ? "it is internal" : routes.reasonFor(RoutingGraph.exchange(exchange.name().value()));
     }
 
     private @Nullable String protection(UserName user) {
@@ -251,25 +280,36 @@ final class PrunePlanner {
         return user.equals(caller) ? "it is your own" : null;
     }
 
-    /** Plans a removal, unless there is a reason to keep the object or one that would be removed with it. */
+    /** Plans a removal that takes nothing along, unless there is a reason to keep the object. */
     private void add(String description, DefinitionChange change, @Nullable String reasonToKeep) {
-        DefinitionChange.AppliedChange applied = change.applyTo(image);
-        String reason = reasonToKeep != null ? reasonToKeep : checkCascade(applied.delta());
-        if (reason == null) {
-            image = applied.image();
-            removals.add(new Removal(description, change, applied.delta()));
+        if (reasonToKeep == null) {
+            remove(description, change, change.applyTo(image));
         } else {
-            kept.add(description + ": " + reason);
+            kept.add(description + ": " + reasonToKeep);
         }
     }
 
-    private @Nullable String checkCascade(DefinitionsDelta delta) {
+    /** Like {@link #add}, but also keeps the object if one that must stay would go with it. Returns whether it goes. */
+    private boolean removeOrKeep(
+            String description, DefinitionChange change, @Nullable String reasonToKeep, KeptRoutes routes) {
+        String reason = reasonToKeep != null ? reasonToKeep : checkCascade(change.applyTo(image).delta(), routes);
+        add(description, change, reason);
+        return reason == null;
+    }
+
+    private void remove(String description, DefinitionChange change, DefinitionChange.AppliedChange applied) {
+        image = applied.image();
+        removals.add(new Removal(description, change, applied.delta()));
+    }
+
+    private @Nullable String checkCascade(DefinitionsDelta delta, KeptRoutes routes) {
         for (ExchangeDefinition exchange : delta.exchangesDeleted()) {
-            if (!isSurplus(exchange) || protection(exchange) != null) {
+            if (!isSurplus(exchange) || protection(exchange, routes) != null) {
                 return "the auto-delete exchange '" + exchange.name().value() + "' would be deleted with it";
             }
         }
-        return delta.bindingsRemoved().stream().anyMatch(this::isNeeded)
+        return delta.bindingsRemoved().stream()
+                        .anyMatch(binding -> index.has(binding) || reasonToKeep(binding, routes) != null)
                 ? "a binding that must stay depends on it"
                 : null;
     }

@@ -1,14 +1,19 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TemporaryQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the queues and exchanges that clients or federation links manage, and that a file in git therefore lacks. */
+/**
+ * Identifies the temporary queues and exchanges that clients or federation links manage, and their bindings. The stable
+ * export omits them, and pruning leaves them alone. An exchange is temporary by the same rule as a queue. Deterministic.
+ */
 final class RuntimeObjects {
     static final String PURPOSE_ARGUMENT = "x-internal-purpose";
 
@@ -24,18 +29,20 @@ final class RuntimeObjects {
     }
 
     static boolean includes(@Nullable ExchangeDefinition exchange) {
-        return exchange != null && exchange.arguments().containsKey(PURPOSE_ARGUMENT);
+        return exchange != null
+                && (exchange.arguments().containsKey(PURPOSE_ARGUMENT)
+                        || TemporaryQueues.includes(false, exchange.isDurable(), exchange.isAutoDelete(), Map.of()));
     }
 
     static boolean includes(BindingDefinition binding, DefinitionsImage image) {
-        String destination = binding.destination().name();
-        if (includes(image.exchange(binding.source()))) {
-            return true;
+        return includes(image.exchange(binding.source())) || includes(binding.destination(), binding.vhost(), image);
+    }
+
+    static boolean includes(BindingDefinition.Destination object, VhostName vhost, DefinitionsImage image) {
+        if (object.kind() == BindingDefinition.Kind.EXCHANGE) {
+            return includes(image.exchanges(vhost).get(object.name()));
         }
-        if (binding.destination().kind() == BindingDefinition.Kind.EXCHANGE) {
-            return includes(image.exchanges(binding.vhost()).get(destination));
-        }
-        QueueDefinition queue = image.queues(binding.vhost()).get(destination);
+        QueueDefinition queue = image.queues(vhost).get(object.name());
         return queue == null || includes(queue);
     }
 }

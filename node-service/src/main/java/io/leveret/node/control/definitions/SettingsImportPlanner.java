@@ -8,6 +8,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyValues;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Feature;
@@ -16,10 +17,11 @@ import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.RuntimeParameters;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -33,15 +35,13 @@ final class SettingsImportPlanner {
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
-    private final ImportNotes notes;
     private final FeatureFlags flags;
-    private final Set<VhostName> vhostsWithLimits = new HashSet<>();
+    private final Map<VhostName, Object> limitParameters = new HashMap<>();
 
-    SettingsImportPlanner(DefinitionsFile file, ImportPlan plan, ImportNotes notes, FeatureFlags flags) {
+    SettingsImportPlanner(DefinitionsFile file, ImportPlan plan, FeatureFlags flags) {
         this.flags = flags;
         this.file = file;
         this.plan = plan;
-        this.notes = notes;
     }
 
     /** Plans parameters and policies. They are imported before queues, so that new queues start out mirrored. */
@@ -76,9 +76,24 @@ final class SettingsImportPlanner {
     private void planPolicy(ImportEntry entry) {
         PolicyDefinition policy =
                 PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), entry.json(), false);
+        policy = withStoredSpelling(policy, plan.image().policies(policy.vhost()));
         checkKeysSupported(policy);
-        notes.checkPolicyKeys(entry, policy);
         plan.add(entry, new DefinitionChange.PutPolicy(policy));
+    }
+
+    /** Keeps each stored value that means the same as the file's, so that {@code "true"} for {@code true} is no change. */
+    private PolicyDefinition withStoredSpelling(PolicyDefinition policy, Map<String, PolicyDefinition> stored) {
+        PolicyDefinition current = stored.get(policy.name());
+        if (current == null || !file.isForPlan()) {
+            return policy;
+        }
+        Map<String, Object> keys = new LinkedHashMap<>(policy.definition());
+        current.definition()
+                .forEach((key, old) -> keys.computeIfPresent(
+                        key,
+                        (name, value) -> PolicyValues.areEquivalent(Map.of(key, old), Map.of(key, value)) ? old : value));
+        return new PolicyDefinition(
+                policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), keys);
     }
 
     private void planParameter(ImportEntry entry) {
@@ -93,16 +108,16 @@ final class SettingsImportPlanner {
             requireFeature(Feature.LOCAL_SHOVELS, "a shovel with settings of RabbitMQ 4");
         }
         if (component.equals(OPERATOR_POLICY)) {
-            checkKeysSupported(RuntimeParameters.asPolicy(parameter));
+            PolicyDefinition policy =
+                    withStoredSpelling(RuntimeParameters.asPolicy(parameter), plan.image().operatorPolicies(vhost));
+            checkKeysSupported(policy);
+            plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy));
+            return;
         }
         plan.add(entry, RuntimeParameters.putChange(parameter));
-        if (component.equals(OPERATOR_POLICY)) {
-            notes.checkPolicyKeys(entry, RuntimeParameters.asPolicy(parameter));
-        } else {
-            RuntimeParameters.warnings(parameter).forEach(entry::addDifference);
-        }
+        RuntimeParameters.warnings(parameter).forEach(entry::addDifference);
         if (component.equals(VHOST_LIMITS)) {
-            vhostsWithLimits.add(vhost);
+            limitParameters.put(vhost, parameter.value());
         }
         Creator author = parameter.creator();
         if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
@@ -146,7 +161,11 @@ final class SettingsImportPlanner {
         if (entry.json().hasNonNull(AUTHOR)) {
             return new Creator(new UserName(entry.requiredString(AUTHOR)));
         }
-        return current == null ? null : current.creator();
+        if (current == null || current.creator() == null) {
+            return null;
+        }
+        entry.keep(OmittedField.AUTHOR);
+        return current.creator();
     }
 
     private Creator externalAuthor(JsonNode author) {
@@ -167,7 +186,16 @@ final class SettingsImportPlanner {
     private void planVhostLimits(ImportEntry entry) {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
-        if (!limits.isEmpty() && !vhostsWithLimits.contains(vhost)) {
+        Object parameter = limitParameters.get(vhost);
+        if (limits.isEmpty()) {
+            if (!limits.asString("").isEmpty()) {
+                entry.addNote("limits is ignored, because it is not a JSON object");
+            }
+        } else if (parameter != null) {
+            if (!parameter.equals(Json.toValue(limits))) {
+                entry.addNote("limits is ignored, because the file's vhost-limits parameter differs from it");
+            }
+        } else {
             plan.addUpdate(
                     entry,
                     RuntimeParameters.putChange(RuntimeParameters.parse(vhost, VHOST_LIMITS, "limits", limits, null)));
@@ -181,7 +209,6 @@ final class SettingsImportPlanner {
             entry.skip("Leveret does not support AMQP 1.0 shovels");
         } else {
             planParameter(entry);
-            ImportNotes.checkShovel(entry, plan.image());
         }
     }
 

@@ -27,19 +27,18 @@ import tools.jackson.databind.JsonNode;
 
 /** Plans the changes that import the queues, exchanges and bindings of a definitions file. Not thread-safe. */
 final class TopologyImportPlanner {
-
+    private final DefinitionsFile file;
     private final ImportPlan plan;
-    private final ImportNotes notes;
 
     /** The existing bindings that have arguments, as an export has them. Filled on demand. */
     private final Map<ExchangeName, Set<BindingDefinition>> exportedBindings = new HashMap<>();
 
-    TopologyImportPlanner(ImportPlan plan, ImportNotes notes) {
+    TopologyImportPlanner(DefinitionsFile file, ImportPlan plan) {
+        this.file = file;
         this.plan = plan;
-        this.notes = notes;
     }
 
-    void planAll(DefinitionsFile file) {
+    void planAll() {
         plan.planEach(file.entries("queues"), this::planQueue);
         plan.planEach(file.entries("exchanges"), this::planExchange);
         plan.planEach(file.entries("bindings"), this::planBinding);
@@ -61,11 +60,17 @@ final class TopologyImportPlanner {
                 entry,
                 new DefinitionChange.DeclareQueue(queue, null),
                 plan.image().queue(queue.name()) != null);
-        if (queue.type().replicatesByMajority()) {
+        if (queue.type().replicatesByMajority() && (!file.isForPlan() || file.isMigrating(entry))) {
             entry.markChanged(
                     "a quorum queue is a mirrored queue here: it needs no policy, and confirms need most of its copies");
         }
-        notes.checkQueue(entry, queue, plan.image());
+        String type = entry.optionalString("type");
+        QueueType declared = QueueType.declaredBy(queue.arguments());
+        if (!type.isEmpty() && !declared.hasKeyword(type)) {
+            entry.addNote("it is a %s queue, although its type is '%s'. Set the argument %s to choose the type"
+                    .formatted(declared.keyword(), type, QueueType.ARGUMENT));
+        }
+        ImportNotes.checkArguments(entry, queue);
     }
 
     /** Parses a queue. Its type comes from x-queue-type, else the {@code type} field, else the vhost's default. */
@@ -79,18 +84,27 @@ final class TopologyImportPlanner {
         String defaultType = plan.image().vhostSettings(name.vhost()).defaultQueueType();
         if (QueueType.QUORUM.hasKeyword(type) || QueueType.STREAM.hasKeyword(type)) {
             arguments.putIfAbsent(QueueType.ARGUMENT, type);
-        } else if (defaultType != null && isDurable && !isAutoDelete) {
+        } else if (defaultType != null && isDurable && !isAutoDelete && !staysClassic(name)) {
             arguments.putIfAbsent(QueueType.ARGUMENT, defaultType);
         }
         return new QueueDefinition(name, isDurable, false, isAutoDelete, Collections.unmodifiableMap(arguments));
     }
 
+    /** A plan may give a vhost a default type, which does not apply to the queues that it already has. */
+    private boolean staysClassic(QueueName name) {
+        QueueDefinition existing = plan.image().queue(name);
+        return file.isForPlan() && existing != null && !existing.isQuorum();
+    }
+
     private void planExchange(ImportEntry entry) {
         ExchangeName name = new ExchangeName(plan.requireVhost(entry), entry.requiredString("name"));
-        boolean exists = plan.image().exchange(name) != null;
+        ExchangeDefinition existing = plan.image().exchange(name);
+        boolean exists = existing != null;
         if (name.value().isEmpty() || name.value().startsWith("amq.")) {
-            if (!exists) {
+            if (existing == null) {
                 entry.skip("names with 'amq.' belong to the broker, which has no such exchange");
+            } else if (contradicts(entry.json(), existing)) {
+                entry.addNote("the broker's own exchanges cannot be changed, so its properties and arguments are ignored");
             }
             return;
         }
@@ -113,6 +127,14 @@ final class TopologyImportPlanner {
         }
         declare(entry, new DefinitionChange.DeclareExchange(exchange), exists);
         ImportNotes.checkExchange(entry, exchange);
+    }
+
+    private static boolean contradicts(JsonNode json, ExchangeDefinition predeclared) {
+        return !json.path("type").asString(predeclared.type()).equals(predeclared.type())
+                || !json.path("durable").asBoolean(true)
+                || json.path("auto_delete").asBoolean(false)
+                || json.path("internal").asBoolean(predeclared.isInternal()) != predeclared.isInternal()
+                || !json.path("arguments").isEmpty();
     }
 
     /** Plans a declaration, or skips it if it conflicts with an existing object: replacing one could lose messages. */

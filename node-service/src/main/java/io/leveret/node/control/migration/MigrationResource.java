@@ -179,7 +179,7 @@ public final class MigrationResource {
     }
 
     private DefinitionsImport plan(JsonNode file) {
-        return localDefinitions.get().planImport(DefinitionsFile.of(file), null);
+        return localDefinitions.get().planImport(DefinitionsFile.of(file).forMigration(), null);
     }
 
     /** Sums a field over all queues. Returns null if any queue lacks it, as when statistics are disabled. */

@@ -44,8 +44,8 @@ public final class RoutingGraph {
     }
 
     /** One routing step between two exchanges or queues. */
-    record Hop(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
-        static Hop of(BindingDefinition binding) {
+    public record Hop(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
+        public static Hop of(BindingDefinition binding) {
             return new Hop(
                     exchange(binding.source().value()),
                     binding.destination(),
@@ -102,7 +102,7 @@ public final class RoutingGraph {
         return queue == null ? null : queue.type().keyword();
     }
 
-    List<Hop> outgoing(Destination vertex) {
+    public List<Hop> outgoing(Destination vertex) {
         if (vertex.equals(DEFAULT_EXCHANGE)) {
             return unboundQueues()
                     .map(queue -> defaultHop(queue(queue.name().value())))
@@ -122,7 +122,7 @@ public final class RoutingGraph {
     }
 
     /** Returns the hops that lead into an existing exchange or queue. */
-    List<Hop> incoming(Destination vertex) {
+    public List<Hop> incoming(Destination vertex) {
         boolean isQueue = vertex.kind() == Kind.QUEUE;
         Set<BindingDefinition> bindings = isQueue
                 ? image.bindingsTo(new QueueName(vhost, vertex.name()))

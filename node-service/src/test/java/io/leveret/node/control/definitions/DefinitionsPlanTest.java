@@ -194,7 +194,8 @@ class DefinitionsPlanTest {
             channel.exchangeDeclare("old", "fanout");
             channel.queueBind("empty", "old", "");
             channel.exchangeDeclare("replies", "fanout");
-            channel.queueBind(channel.queueDeclare().getQueue(), "replies", "");
+            String temporary = channel.queueDeclare().getQueue();
+            channel.queueBind(temporary, "replies", "");
             channel.exchangeDeclare("internal", "fanout", true, false, true, Map.of());
             DefinitionsPlan plan = converge(TOPOLOGY, NO_TOPOLOGY);
             assertThat(plan.changes()).map(PlannedChange::name).containsExactly("empty", "old", "old -> empty");
@@ -204,7 +205,7 @@ class DefinitionsPlanTest {
                             "queue 'full' in vhost 'v': it has messages",
                             "queue 'unacked' in vhost 'v': it has messages",
                             "exchange 'internal' in vhost 'v': it is internal",
-                            "exchange 'replies' in vhost 'v': it has bindings");
+                            "exchange 'replies' in vhost 'v': it is on a route to the temporary queue '" + temporary + "'");
         }
     }
 
